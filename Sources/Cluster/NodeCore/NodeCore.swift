@@ -1,7 +1,7 @@
 public import ClusterModel
 public import Consensus
 public import Primitives
-public import Recovery
+import Recovery
 public import ReplicatedState
 
 /// One node: consensus, the replicated state, the executor of its own resources and, while it leads, recovery.
@@ -70,15 +70,15 @@ public struct NodeCore: Sendable {
     var disk: DiskWatch = DiskWatch()
     var handover: StorageHandover = StorageHandover()
     var circumstances: CircumstanceTracker = CircumstanceTracker()
-    var retention: VirtualIPRetention = VirtualIPRetention()
-    var addresses: HeldAddresses = HeldAddresses()
+    var killDeadline: KillDeadline = KillDeadline()
+    var addresses: LocalAddresses = LocalAddresses()
     var claims: AddressClaims = AddressClaims()
     var departure: Departure = Departure()
 
     /// Whether the kernel silences virtual IPs without a lease, so that they may stay configured; set before `start`.
     public var retainsAddresses: Bool {
-        get { retention.isEnabled }
-        set { retention.isEnabled = newValue }
+        get { addresses.isEnforced }
+        set { addresses.isEnforced = newValue }
     }
 
     /// Starts a node from what its disk holds; nil when the snapshot cannot be read.
@@ -156,10 +156,8 @@ public struct NodeCore: Sendable {
     }
 
     /// Begins: the executor learns what to look for.
-    ///
-    /// `inherited` are the addresses that an earlier agent has left answering.
     public mutating func start(
-        inheriting inherited: [IPAddress: AddressRule] = [:],
+        inheriting inherited: InheritedAddresses = InheritedAddresses(),
         now: Instant,
         wallClock: Int64,
         into effects: inout [NodeEffect]
@@ -167,7 +165,8 @@ public struct NodeCore: Sendable {
         self.wallClock = wallClock
         guard levelGate.admitStart(into: &effects) else { return }
         restoreTimers(now: now)
-        if retainsAddresses { addresses.start(state, inheriting: inherited, now: now, into: &effects) }
+        addresses.start(state, inheriting: inherited, now: now)
+        addresses.publish(into: &effects)
         updateOwnStatus(now: now, into: &effects)
         updateQuorumSettings(now: now, into: &effects)
         reviewColdStart(now: now, into: &effects)
@@ -190,6 +189,7 @@ public struct NodeCore: Sendable {
         guard !levelGate.isTooOld else { return }
         self.wallClock = wallClock
         reviewStall(now: now, into: &effects)
+        if case .operationEnded(_, let operation, let outcome) = input { addresses.end(operation, outcome) }
         if !claims.intercept(input, now: now) { route(input, now: now, into: &effects) }
         finishInput(now: now, into: &effects)
     }
@@ -197,6 +197,7 @@ public struct NodeCore: Sendable {
     private mutating func route(_ input: NodeInput, now: Instant, into effects: inout [NodeEffect]) {
         switch input {
         case .addressesProbed: break
+        case .addressesMissing(let missing): addresses.noteMissing(missing)
         case .tick: tick(now: now, into: &effects)
         case .message(let message, let from): receive(message, from: from, now: now, into: &effects)
         case .peerSession(let peer, let incarnation, let session, let level):
@@ -222,7 +223,9 @@ public struct NodeCore: Sendable {
             diskChanged(from: former, now: now, into: &effects)
         case .obstacles(let reasons): updateCircumstances(.obstacles(reasons), now: now, into: &effects)
         case .health(let health): updateCircumstances(.health(health), now: now, into: &effects)
-        case .managers(let managers): updateCircumstances(.managers(managers), now: now, into: &effects)
+        case .managers(let managers):
+            addresses.follow(managers: managers, state)
+            updateCircumstances(.managers(managers), now: now, into: &effects)
         case .addresses(let own): updateCircumstances(.addresses(own), now: now, into: &effects)
         case .drained(let id): updateCircumstances(.drained(through: id), now: now, into: &effects)
         case .check(let resource): execute(.check(resource), now: now, into: &effects)
@@ -270,6 +273,8 @@ public struct NodeCore: Sendable {
         pollFences(now: now, into: &effects)
         reviewClaims(now: now, into: &effects)
         leaveIfDone(now: now, into: &effects)
+        if !addresses.hasCaughtUp, hasReplayedLog, !consensus.hasUnappliedEntries { addresses.catchUp() }
+        addresses.publish(into: &effects)
         if !executor.needsFormerDefinition, snapshots.takeOutdated() { consensus.isSnapshotDue = true }
         updateDeadline()
     }
@@ -292,7 +297,7 @@ public struct NodeCore: Sendable {
             diskChanged(from: nil, now: now, into: &effects)
         }
         if let deadline = executor.nextDeadline, deadline <= now { execute(.tick, now: now, into: &effects) }
-        if executor.servesFrozenAddress { effects.append(.retain(until: now + state.graceTimes.noQuorumTimeout)) }
+        if executor.servesFrozenAddress { addresses.retain(until: now + state.graceTimes.noQuorumTimeout) }
         if let deadline = recovery?.nextDeadline, deadline <= now { recover(.tick, now: now, into: &effects) }
         if let next = quorumFencing.deadline, next <= now { fenceForQuorum(now: now, into: &effects) }
     }

@@ -30,6 +30,8 @@ public enum NodeInput: Sendable {
     case check(ResourceName)
     /// Whether another host answers for each virtual IP of `probeAddresses` that could be probed.
     case addressesProbed([ResourceName: Bool], sentAt: Instant)
+    /// These foreign or expired addresses of the `addressTable` are on no interface.
+    case addressesMissing(Set<IPAddress>)
     /// This node's own addresses.
     case addresses([IPAddress])
     /// The resources that another cluster manager on this node manages, with its name.
@@ -140,25 +142,12 @@ public enum NodeEffect: Sendable {
     case lease(until: Instant?)
     /// Talk to these nodes as well: they are said to be part of the cluster, and the log that says so has not come yet.
     indirect case contacts([Node])
-    /// Take every virtual IP of the cluster from this node's interfaces now.
-    case dropAllVirtualIPs
-    /// Stop answering for every other virtual IP, but leave it configured: a start with `resumes` or a drop follows.
-    case suspendVirtualIPs(except: Set<IPAddress>)
-    /// The same for these addresses alone.
-    case silenceVirtualIPs(Set<IPAddress>)
-    /// The addresses that outlast the lease while they are held; the kernel must know before any later effect.
-    case addressRules([IPAddress: AddressRule])
-    /// Until then virtual IPs stay configured and their connections open, even if the lease is over.
-    case retain(until: Instant)
-    /// There is no lease, but until then the virtual IPs answer that were started since it ended.
-    case serveClaims(until: Instant)
+    /// Replaces the table of virtual IPs; the kernel must have its rules before any later effect.
+    indirect case addressTable(AddressTable)
     /// Probe the networks of these virtual IPs for other owners, and answer by `addressesProbed`.
     case probeAddresses([Resource])
     /// Until then the guard kills no leased process, even if the lease is over.
     case deferKills(until: Instant)
-    /// Repeat the announcements of addresses that are here, or do not any more: a node that is being powered off may
-    /// still answer for them.
-    case keepAnnouncing(Bool)
     /// Run an operation.
     indirect case run(Operation)
     /// End an operation.

@@ -9,30 +9,14 @@ import Synchronization
 /// It has a netlink socket of its own. A start that the runner has under way at that moment is undone by the runner.
 public struct AddressDropper: ~Copyable {
     private var route: RouteSocket
-    private let gate: AddressGate
 
     /// Opens the socket; make one before it is needed.
-    public init(for runner: ResourceRunner) throws(SystemError) {
-        route = try RouteSocket()
-        gate = runner.gate
-    }
+    public init() throws(SystemError) { route = try RouteSocket() }
 
-    /// Removes these addresses from every interface.
-    ///
-    /// - Parameter addresses: All virtual IPs of the cluster; those that are not here are skipped.
-    /// - Returns: What could not be removed, and why; empty when none of the addresses is here any more.
-    public mutating func drop(_ addresses: Set<IPAddress>) -> [SystemError] {
-        gate.close()
-        return remove(addresses)
-    }
+    /// The addresses on this node's interfaces; nil if they cannot be listed.
+    public mutating func present() -> Set<IPAddress>? { (try? route.addresses()).map { Set($0.map(\.address)) } }
 
-    /// The addresses on this node's interfaces; none if they cannot be listed.
-    public mutating func present() -> Set<IPAddress> { Set((try? route.addresses())?.map(\.address) ?? []) }
-
-    /// Cancels the starts that were requested until now, and leaves the addresses where they are.
-    public func cancelStarts() { gate.close() }
-
-    /// Removes addresses that no start under way has; returns the failures.
+    /// Removes addresses that the gate bars; returns the failures.
     public mutating func remove(_ addresses: Set<IPAddress>, onlyFromLoopback: Bool = false) -> [SystemError] {
         var failures: [SystemError] = []
         do throws(SystemError) {
@@ -45,16 +29,15 @@ public struct AddressDropper: ~Copyable {
     }
 }
 
-/// Tells the runner's thread that addresses were dropped while it was starting one.
+/// Tells the runner's thread which addresses must not be started.
 ///
-/// A start remembers the count of drops at the time when it was ordered. It looks again after it has added the address:
-/// either it sees the new count and removes the address itself, or the drop came later and sees the address.
-final class AddressGate: Sendable {
-    private let drops = Atomic<UInt64>(0)
+/// A start checks again after it has added the address: either it is barred by then and removes the address itself, or
+/// the removal comes later and finds the address.
+public final class AddressGate: Sendable {
+    private let barred: Mutex<Set<IPAddress>> = Mutex([])
 
-    /// How many drops there were.
-    var count: UInt64 { drops.load(ordering: .sequentiallyConsistent) }
+    /// Replaces the barred addresses.
+    public func bar(_ addresses: Set<IPAddress>) { barred.withLock { $0 = addresses } }
 
-    /// Voids all starts that were ordered until now.
-    func close() { drops.wrappingAdd(1, ordering: .sequentiallyConsistent) }
+    func allows(_ address: IPAddress) -> Bool { barred.withLock { !$0.contains(address) } }
 }

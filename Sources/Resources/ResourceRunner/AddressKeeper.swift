@@ -43,6 +43,8 @@ public final class AddressKeeper: Sendable {
         do throws(SystemError) {
             let lease: AddressLease = try AddressLease(overtime: CoreTimes.toleratedPause)
             formerAddresses = lease.inherited
+            let exempt: LeaseExemptions = lease.exempt
+            inherited = exempt.all.reduce(into: [:]) { $0[$1] = exempt.untimed.contains($1) ? .fence : .silence }
             kernel = KernelSide(lease, remark: remark)
         } catch {
             // Tables of an earlier agent would never be renewed, and would keep every virtual IP silent here.
@@ -50,8 +52,6 @@ public final class AddressKeeper: Sendable {
             throw error
         }
         self.kernel = kernel
-        let exempt: LeaseExemptions = kernel.change { $0.exempt }
-        inherited = exempt.all.reduce(into: [:]) { $0[$1] = exempt.untimed.contains($1) ? .fence : .silence }
         // One nudge stands for all that follow it until it is seen.
         worker = try Worker(name: "address-lease", limit: 1, isVital: true) { loop in
             if let realtimePriority { try? Scheduling.becomeRealtime(priority: realtimePriority) }
@@ -61,14 +61,19 @@ public final class AddressKeeper: Sendable {
         }
     }
 
-    /// The node's lease now ends then; nil: there is none.
-    public func renew(until end: Instant?) {
-        let matters = kernel.change { wish in
-            wish.end = end
-            wish.lastEnd = end ?? wish.lastEnd
-            return !wish.held.isEmpty
+    /// Replaces the table.
+    ///
+    /// It waits for the kernel if an address loses the fence rule, because the node is about to acknowledge that.
+    public func apply(_ table: AddressTable) throws(SystemError) {
+        let (matters, mustWait): (Bool, Bool) = kernel.change { wish in
+            let former: AddressTable = exchange(&wish.table, with: table) ?? AddressTable()
+            if table.states == former.states, table.rules == former.rules { return (!wish.held.isEmpty, false) }
+            wish.held = table.answering
+            wish.version += 1
+            return (true, former.rules.contains { $1 == .fence && table.rules[$0] != .fence && former.mayAnswer($0) })
         }
         if matters { nudge() }
+        if mustWait { try kernel.write() }
     }
 
     /// Stops silencing addresses that only an earlier agent knew; they must be off the interfaces.
@@ -82,44 +87,6 @@ public final class AddressKeeper: Sendable {
         if isNew { nudge() }
     }
 
-    /// These are the virtual IPs of the cluster: nobody but a holder answers for them.
-    public func manage(_ addresses: Set<IPAddress>) {
-        let isNew = kernel.change { wish in
-            guard wish.known != addresses else { return false }
-            wish.known = addresses
-            wish.version += 1
-            return true
-        }
-        if isNew { nudge() }
-    }
-
-    /// Sets which addresses outlast the lease.
-    ///
-    /// It waits for the kernel if a held address loses the fence rule, because the node is about to acknowledge that.
-    public func setRules(_ rules: [IPAddress: AddressRule]) throws(SystemError) {
-        let exempt: LeaseExemptions = LeaseExemptions(
-            extended: Set(rules.filter { $1 == .silence }.keys),
-            untimed: Set(rules.filter { $1 == .fence }.keys)
-        )
-        let mustWait: Bool = kernel.change { wish in
-            let ended: Set<IPAddress> = exchange(&wish.exempt, with: exempt).untimed.subtracting(exempt.untimed)
-            wish.version += 1
-            return !ended.isDisjoint(with: wish.held.union(wish.lingering))
-        }
-        nudge()
-        if mustWait { try kernel.write() }
-    }
-
-    /// Nothing else is held any more, from now on; returns at once.
-    public func releaseAll(except kept: Set<IPAddress> = []) {
-        kernel.change { wish in
-            wish.lingering.formUnion(wish.held.subtracting(kept))
-            wish.held.formIntersection(kept)
-            wish.version += 1
-        }
-        nudge()
-    }
-
     /// What keeps the kernel from taking renewals; nil when nothing does.
     public var trouble: String? { kernel.change { $0.trouble } }
 
@@ -128,82 +95,41 @@ public final class AddressKeeper: Sendable {
 
     private func nudge() { _ = worker.post(.look) }
 
-    /// Lets this node answer for an address from when this returns, until the lease ends.
+    /// Returns once the kernel has the table, in which the address answers.
     ///
-    /// `isAllowed` is asked under the lock that `releaseAll` takes, so a late call cannot undo a release.
-    ///
-    /// - Returns: False if it was not allowed.
-    func admit(_ address: IPAddress, provided isAllowed: () -> Bool) throws(SystemError) -> Bool {
-        let isAdmitted: Bool = kernel.change { wish in
-            guard isAllowed() else { return false }
-            wish.held.insert(address)
-            wish.lingering.remove(address)
-            wish.version += 1
-            return true
+    /// - Throws: ETIME if the lease is over, or nearly so.
+    func confirm(_ address: IPAddress) throws(SystemError) {
+        guard try kernel.write(), holds(address) else {
+            throw SystemError(call: "hold", subject: "\(address) longer than the lease", code: ETIME)
         }
-        guard isAdmitted else { return false }
-        do throws(SystemError) {
-            guard try kernel.write() else {
-                throw SystemError(call: "hold", subject: "\(address) longer than the lease", code: ETIME)
-            }
-        } catch {
-            silence(address)
-            throw error
-        }
-        return true
-    }
-
-    /// Lets this node answer for it no more; it stays silent should it still be on an interface.
-    public func silence(_ address: IPAddress) {
-        kernel.change { wish in
-            wish.held.remove(address)
-            wish.lingering.insert(address)
-            wish.version += 1
-        }
-        nudge()
-    }
-
-    /// The address answers without a lease from now on, unless `manage` names it.
-    func abandon(_ address: IPAddress) {
-        kernel.change { wish in
-            wish.held.remove(address)
-            wish.lingering.remove(address)
-            wish.version += 1
-        }
-        nudge()
-    }
-
-    /// The address is not on this node any more.
-    func forget(_ address: IPAddress) {
-        kernel.change { wish in
-            guard !wish.held.contains(address), wish.lingering.remove(address) != nil else { return }
-            wish.version += 1
-        }
-        nudge()
     }
 
     /// Whether this node may answer for the address now.
     func holds(_ address: IPAddress) -> Bool {
         let now = Clock.monotonic()
-        return kernel.change { wish in
-            guard wish.held.contains(address) else { return false }
-            if wish.exempt.extended.contains(address) { return now < wish.lastEnd + CoreTimes.toleratedPause }
-            return wish.exempt.untimed.contains(address) || wish.end.map { $0 > now } == true
-        }
+        return kernel.change { $0.table?.answers(for: address, at: now) == true }
+    }
+}
+
+extension AddressTable {
+    /// The kernel may still have an earlier table, in which a silent address answered.
+    fileprivate func mayAnswer(_ address: IPAddress) -> Bool { states[address] ?? .absent != .absent }
+
+    fileprivate var exemptions: LeaseExemptions {
+        LeaseExemptions(
+            extended: Set(rules.filter { $1 == .silence }.keys),
+            untimed: Set(rules.filter { $1 == .fence }.keys)
+        )
     }
 }
 
 /// What the kernel is to be told, and how it is told.
 private final class KernelSide: Sendable {
     struct Wish {
-        var end: Instant?
-        /// The last `end` that was not nil.
-        var lastEnd: Instant = .zero
-        var exempt: LeaseExemptions
-        var known: Set<IPAddress> = []
-        var held: Set<IPAddress> = []
-        /// Not held any more, but perhaps still on an interface.
-        var lingering: Set<IPAddress> = []
+        /// Nil until the core has started; the kernel then holds what an earlier agent has left answering.
+        var table: AddressTable?
+        var held: Set<IPAddress>
+        var end: Instant? { table?.timerEnd }
         /// Whether what an earlier agent told the kernel may be forgotten.
         var isWhole = false
         var version: UInt64 = 1
@@ -223,8 +149,7 @@ private final class KernelSide: Sendable {
     private let remark: @Sendable (String) -> Void
 
     init(_ lease: consuming AddressLease, remark: @escaping @Sendable (String) -> Void) {
-        let exempt: LeaseExemptions = lease.exempt
-        wish = Mutex(Wish(exempt: exempt, held: exempt.all))
+        wish = Mutex(Wish(held: lease.exempt.all))
         kernel = Mutex(Kernel(lease: lease))
         self.remark = remark
     }
@@ -243,11 +168,10 @@ private final class KernelSide: Sendable {
             // Read under the kernel's lock: a later write never tells an older wish.
             let wish = change { $0 }
             guard !wish.hasEnded else { return false }
-            kernel.lease.exempt = wish.exempt
-            let silent = wish.known.union(wish.lingering)
+            if let table: AddressTable = wish.table { kernel.lease.exempt = table.exemptions }
             do throws(SystemError) {
                 let isHeld = try kernel.lease.write(
-                    virtual: silent,
+                    virtual: wish.table?.managed ?? [],
                     isWhole: wish.isWhole,
                     held: wish.held,
                     until: wish.end

@@ -69,13 +69,11 @@ final class AddressOperations {
     /// - Parameters:
     ///   - operation: What to do.
     ///   - virtual: The resource's address.
-    ///   - drops: The gate's count when the operation was requested.
     ///   - finish: Called once with the outcome.
     /// - Returns: What cancels an operation that has not ended.
     func run(
         _ operation: Operation,
         _ virtual: VirtualIP,
-        drops: UInt64,
         finish: @escaping (OperationOutcome) -> Void
     ) -> (() -> Void)? {
         let name: ResourceName = operation.resource.name
@@ -88,13 +86,12 @@ final class AddressOperations {
             switch operation.kind {
             case .probe: end(try network.list().binding(of: virtual.address) == nil ? .notRunning : .succeeded)
             case .monitor: end(try monitor(name, virtual))
-            case .start: return try start(operation, virtual, drops: drops, finish: end)
+            case .start: return try start(operation, virtual, finish: end)
             case .notify: end(.succeeded)
             case .reload: end(.failed(OperationKind.onlyAtStart))
             case .stop where operation.leavesRunning:
                 if let entry: HeldAddress = held[name] { try renewal.makePermanent(entry) }
                 forget(name)
-                keeper?.abandon(virtual.address)
                 tracker?.release(virtual.address, connections: [])
                 end(.succeeded)
             case .stop, .kill:
@@ -122,7 +119,7 @@ final class AddressOperations {
     ///
     /// A process that was frozen for a while continues without knowing that its lease is over.
     func isActive(_ entry: HeldAddress) -> Bool {
-        keeper?.holds(entry.virtual.address) ?? (gate.count == entry.drops)
+        keeper?.holds(entry.virtual.address) ?? gate.allows(entry.virtual.address)
     }
 
     /// Records that a link was down, gone or without carrier.
@@ -144,7 +141,7 @@ final class AddressOperations {
         else { return }
         do throws(SystemError) {
             try network.remove(binding.address)
-            _ = try add(entry.virtual, at: binding, in: snapshot, drops: entry.drops)
+            _ = try add(entry.virtual, at: binding, in: snapshot)
         } catch { sink(.network(.warning("\(binding.address) could not be made a secondary address: \(error)"))) }
     }
 
@@ -182,7 +179,7 @@ final class AddressOperations {
                 }
                 sink(.network(.warning("another program removed \(address) from \(entry.link.name); adding it again")))
             }
-            guard try add(entry.virtual, at: binding, in: snapshot, drops: entry.drops) else { return .notRunning }
+            guard try add(entry.virtual, at: binding, in: snapshot) else { return .notRunning }
             rebind(entry, to: binding.link)
             entry.hadOutage = false
             announce(entry, after: entry.virtual.announcements)
@@ -193,7 +190,6 @@ final class AddressOperations {
     private func start(
         _ operation: Operation,
         _ virtual: VirtualIP,
-        drops: UInt64,
         finish: @escaping (OperationOutcome) -> Void
     ) throws(SystemError) -> (() -> Void)? {
         let name: ResourceName = operation.resource.name
@@ -210,12 +206,12 @@ final class AddressOperations {
             finish(.obstructed(reason))
             return nil
         }
-        if let outcome = try activate(operation, virtual, at: binding, isKept: kept != nil, snapshot, drops: drops) {
+        if let outcome = try activate(operation, virtual, at: binding, isKept: kept != nil, snapshot) {
             finish(outcome)
             return nil
         }
         forget(name)
-        let entry: HeldAddress = HeldAddress(virtual, on: binding.link, drops: drops)
+        let entry: HeldAddress = HeldAddress(virtual, on: binding.link)
         entry.hadOutage = binding.link.obstacle != nil
         entry.finishStart = finish
         entry.startTimer = loop.schedule(at: Clock.monotonic() + operation.timeout) { [weak self] in
@@ -239,8 +235,7 @@ final class AddressOperations {
         _ virtual: VirtualIP,
         at binding: NetworkSnapshot.Binding,
         isKept: Bool,
-        _ snapshot: NetworkSnapshot,
-        drops: UInt64
+        _ snapshot: NetworkSnapshot
     ) throws(SystemError) -> OperationOutcome? {
         if let label = snapshot.settings(for: virtual, at: binding, allVirtual: allVirtual).label,
             label.utf8.count > AddressSettings.longestLabel
@@ -248,41 +243,31 @@ final class AddressOperations {
             return .failed("the label \(label) is longer than \(AddressSettings.longestLabel) bytes: shorten iflabel")
         }
         allVirtual.insert(virtual.address)
-        guard gate.count == drops else { return .cancelled }
+        guard gate.allows(virtual.address) else { return .cancelled }
         // First the permission: an address that is here before it would be announced, and then not answer.
-        do throws(SystemError) {
-            guard try keeper?.admit(virtual.address, provided: { gate.count == drops }) ?? true else {
-                return .cancelled
-            }
-        } catch {
-            guard operation.resumes, error.code == ETIME else { throw error }
+        do throws(SystemError) { try keeper?.confirm(virtual.address) } catch {
+            guard error.code == ETIME, operation.resumes || !gate.allows(virtual.address) else { throw error }
             return .cancelled
         }
         guard !isKept else { return nil }
         let isUnchanged: Bool = held[operation.resource.name]?.virtual == virtual
-        do throws(SystemError) {
-            // Left on another interface, or with other settings, by an earlier definition.
-            for stale in snapshot.addresses
-            where stale.address == virtual.address && !(isUnchanged && stale == binding.address) {
-                try remove(stale, in: snapshot)
-            }
-            return try add(virtual, at: binding, in: snapshot, drops: drops) ? nil : .cancelled
-        } catch {
-            keeper?.silence(virtual.address)
-            throw error
+        // Left on another interface, or with other settings, by an earlier definition.
+        for stale in snapshot.addresses
+        where stale.address == virtual.address && !(isUnchanged && stale == binding.address) {
+            try remove(stale, in: snapshot)
         }
+        return try add(virtual, at: binding, in: snapshot) ? nil : .cancelled
     }
 
     /// Adds an admitted address; false if the gate was closed meanwhile, and then the address is gone again.
     private func add(
         _ virtual: VirtualIP,
         at binding: NetworkSnapshot.Binding,
-        in snapshot: NetworkSnapshot,
-        drops: UInt64
+        in snapshot: NetworkSnapshot
     ) throws(SystemError) -> Bool {
         if virtual.address.family == .v4 { network.keepSecondaries(on: binding.link) }
         try network.add(binding.address, settings(for: virtual, at: binding, in: snapshot))
-        if gate.count == drops || keeper?.holds(virtual.address) == true { return true }
+        if gate.allows(virtual.address) { return true }
         try withdraw(virtual.address)
         return false
     }
@@ -342,8 +327,8 @@ final class AddressOperations {
             // Neighbours would keep sending to the former holder.
             return abortStart(name, outcome(of: error, entry.virtual))
         }
-        tracker?.hold(address, link: entry.link.index, tickles: !resumes) { [gate, keeper, drops = entry.drops] in
-            keeper?.holds(address) ?? (gate.count == drops)
+        tracker?.hold(address, link: entry.link.index, tickles: !resumes) { [gate, keeper] in
+            keeper?.holds(address) ?? gate.allows(address)
         }
         watchForConflicts(name, entry, after: ConflictProbes.firstDelay)
         if entry.virtual.repeatsAnnouncements { repeatAnnouncement(entry) }
@@ -400,14 +385,12 @@ final class AddressOperations {
         watch.evaluate(at: Clock.monotonic())
     }
 
-    /// Silences an address and removes it from every interface; returns whether it was on one.
+    /// Removes an address from every interface; returns whether it was on one.
     @discardableResult
     private func withdraw(_ address: IPAddress) throws(SystemError) -> Bool {
-        keeper?.silence(address)
         let snapshot: NetworkSnapshot = try network.list()
         let present: [InterfaceAddress] = snapshot.addresses.filter { $0.address == address }
         for entry in present { try remove(entry, in: snapshot) }
-        keeper?.forget(address)
         return !present.isEmpty
     }
 

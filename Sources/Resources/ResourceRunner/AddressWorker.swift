@@ -6,7 +6,7 @@ internal import Supervision
 /// The thread for virtual IPs, which uses only netlink and packet sockets: no disk, name service or child process.
 final class AddressWorker {
     enum Message: Sendable {
-        case run(Operation, VirtualIP, drops: UInt64)
+        case run(Operation, VirtualIP)
         case cancel(UInt64)
         case follow([ResourceName: VirtualIP], floating: Set<IPAddress>)
         case findConflicts(VirtualIP, @Sendable ([AddressConflict]) -> Void)
@@ -29,8 +29,8 @@ final class AddressWorker {
 
     func receive(_ message: Message) {
         switch message {
-        case .run(let operation, let virtual, let drops):
-            running.run(operation) { finish in addresses.run(operation, virtual, drops: drops) { finish($0, nil) } }
+        case .run(let operation, let virtual):
+            running.run(operation) { finish in addresses.run(operation, virtual) { finish($0, nil) } }
         case .cancel(let number): running.cancel(number)
         case .follow(let configured, let floating): addresses.follow(configured, floating: floating)
         case .findConflicts(let virtual, let completion): addresses.findConflicts(with: virtual, completion: completion)

@@ -7,8 +7,6 @@ internal import Supervision
 /// A virtual IP that was started on this node.
 final class HeldAddress {
     let virtual: VirtualIP
-    /// The gate's count when its start was requested.
-    let drops: UInt64
     /// Its interface, as last seen.
     var link: Link
     /// Whether the interface was down, gone or without carrier since the address was last seen working.
@@ -34,10 +32,9 @@ final class HeldAddress {
     static let mostRemovals: Int = 10
     private static let removalWindow: Duration = .seconds(30)
 
-    init(_ virtual: VirtualIP, on link: Link, drops: UInt64) {
+    init(_ virtual: VirtualIP, on link: Link) {
         self.virtual = virtual
         self.link = link
-        self.drops = drops
     }
 
     /// Records a removal from a working link, and returns whether to add the address again.

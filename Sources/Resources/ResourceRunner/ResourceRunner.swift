@@ -18,7 +18,8 @@ public final class ResourceRunner: Sendable {
     private let refusal: String?
     private let sink: @Sendable (RunnerEvent) -> Void
     private let tracker: ConnectionTracker
-    let gate: AddressGate
+    /// Cancels the starts of virtual IPs that have lost their ground.
+    public let gate: AddressGate
     /// Every probe and announcement of this node goes through it.
     public let prober: AddressProber
 
@@ -74,7 +75,7 @@ public final class ResourceRunner: Sendable {
         }
         let isQueued: Bool =
             switch operation.resource.kind {
-            case .virtualIP(let virtual): addresses.post(.run(operation, virtual, drops: gate.count))
+            case .virtualIP(let virtual): addresses.post(.run(operation, virtual))
             case .process, .ocf, .systemd: worker.post(.run(operation))
             }
         guard !isQueued else { return }

@@ -72,8 +72,6 @@ enum Seen: Hashable {
     case check(UInt64, [NodeID])
     case powerOn(NodeID, [String])
     case deferKills(Instant)
-    case retain(Instant)
-    case announce(Bool)
     case rejoin(UInt64)
     case left
     case mustStop
@@ -86,8 +84,6 @@ enum Seen: Hashable {
         case .checkFenceDevices(let number, let checks): self = .check(number, checks.map(\.node))
         case .powerOn(let node, let devices): self = .powerOn(node, devices.map(\.name))
         case .deferKills(let until): self = .deferKills(until)
-        case .retain(let until): self = .retain(until)
-        case .keepAnnouncing(let isOn): self = .announce(isOn)
         case .rejoin(let branch): self = .rejoin(branch.id)
         case .left: self = .left
         case .mustStop: self = .mustStop

@@ -37,37 +37,19 @@ struct DepartureTests {
 }
 
 @Suite
-struct VirtualIPRetentionTests {
-    @Test(arguments: [false, true])
-    func `Addresses outlast a lease only if the kernel silences them`(isEnabled: Bool) {
-        var retention = VirtualIPRetention()
-        retention.isEnabled = isEnabled
-        let seen = effects { retention.leaseRenewed(until: at(1), times: .immediate, into: &$0) }
-        #expect(seen == (isEnabled ? [.retain(at(16))] : []) + [.deferKills(.zero)])
-    }
-
+struct KillDeadlineTests {
     @Test
     func `Kills are deferred only after the replay, and a shorter grace applies at once`() {
-        var retention = VirtualIPRetention()
-        retention.isEnabled = false
+        var deadline = KillDeadline()
         let long = GraceTimes(fence: .seconds(5), isFencing: false)
         let seen = effects { effects in
-            retention.leaseRenewed(until: at(1), times: long, into: &effects)
-            retention.hasReplayedLog = true
-            retention.leaseRenewed(until: at(2), times: long, into: &effects)
-            retention.timesChanged(to: GraceTimes(fence: .seconds(1), isFencing: false), into: &effects)
-            retention.timesChanged(to: long, into: &effects)
+            deadline.leaseRenewed(until: at(1), times: long, into: &effects)
+            deadline.hasReplayedLog = true
+            deadline.leaseRenewed(until: at(2), times: long, into: &effects)
+            deadline.timesChanged(to: GraceTimes(fence: .seconds(1), isFencing: false), into: &effects)
+            deadline.timesChanged(to: long, into: &effects)
         }
         #expect(seen == [.deferKills(.zero), .deferKills(at(9)), .deferKills(at(5))])
-    }
-
-    @Test
-    func `Announcements are switched only on a change`() {
-        var retention = VirtualIPRetention()
-        let seen = effects { effects in
-            for isContended in [false, true, true, false] { retention.setContended(isContended, into: &effects) }
-        }
-        #expect(seen == [.announce(true), .announce(false)])
     }
 }
 

@@ -40,28 +40,4 @@ struct ManagerClaimsTests {
         #expect(try claimed(meta: "is-managed") == ["db", "same"])
         #expect(try claimed(property: "maintenance-mode") == [])
     }
-
-    @Test
-    func `An address is unclaimed only if it was there before the cluster knew it`() throws {
-        let all = try ["10.0.0.1", "10.0.0.2", "10.0.0.3"].map { try #require(IPAddress($0)) }
-        var unclaimed = UnclaimedAddresses()
-        unclaimed.follow(Set(all), own: [all[0]]) { [all[0], all[1]] }
-        unclaimed.follow(Set(all), own: []) { Set(all) }
-        #expect(unclaimed.all == [all[1]])
-        unclaimed.claim(all[1])
-        unclaimed.follow(Set(all), own: []) { Set(all) }
-        #expect(unclaimed.all == [])
-    }
-
-    @Test
-    func `A found address is not silenced before its start has ended`() throws {
-        let address = try #require(IPAddress("10.0.0.9"))
-        var unclaimed = UnclaimedAddresses()
-        unclaimed.follow([address], own: []) { [address] }
-        unclaimed.claim(address, after: 7)
-        unclaimed.operationEnded(6)
-        #expect(unclaimed.all == [address])
-        unclaimed.operationEnded(7)
-        #expect(unclaimed.all == [])
-    }
 }

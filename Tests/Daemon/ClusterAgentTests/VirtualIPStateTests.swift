@@ -49,21 +49,6 @@ struct VirtualIPStateTests {
     }
 
     @Test
-    func `An inherited address is removed once it is not configured, unless this agent started it`() throws {
-        let (deleted, kept, started) = (try ip("10.0.0.1"), try ip("10.0.0.2"), try ip("10.0.0.3"))
-        var inherited = InheritedAddresses([deleted, kept, started])
-        var removed: [Set<IPAddress>] = []
-        func prune(_ configured: Set<IPAddress>, works: Bool = true) -> Bool {
-            inherited.prune(configured: configured, started: [started]) { addresses in
-                removed.append(addresses)
-                return works
-            }
-        }
-        #expect([prune([kept], works: false), prune([kept]), prune([kept]), prune([])] == [false, true, true, true])
-        #expect(removed == [[deleted], [deleted], [kept]])
-    }
-
-    @Test
     func `A conflict is logged once and shown while it is reported`() throws {
         let conflict = AddressConflict(address: try ip("10.0.0.30"), hardwareAddress: [2, 0, 0, 0, 0, 9])
         var conflicts = AddressConflicts()

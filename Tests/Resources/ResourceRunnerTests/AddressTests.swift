@@ -123,8 +123,10 @@ struct AddressTests {
         }
         let runner = stand.runner
         let failures = try await network.run {
-            var dropper = try AddressDropper(for: runner)
-            return dropper.drop(Set(addresses.compactMap { IPAddress($0) } + [IPAddress("10.1.1.1")].compactMap { $0 }))
+            let expired = Set((addresses + ["10.1.1.1"]).compactMap { IPAddress($0) })
+            runner.gate.bar(expired)
+            var dropper = try AddressDropper()
+            return dropper.remove(expired)
         }
         #expect(failures == [])
         let ear = try await network.listen()
@@ -133,6 +135,7 @@ struct AddressTests {
         #expect(try ear.announcements(of: try address("10.9.9.100"), wanted: 1, within: .milliseconds(1200)) == 0)
         #expect(try await stand.run(.monitor, try addressResource("vip-0", "10.9.9.100")) == .notRunning)
         // What is ordered after the drop counts again.
+        runner.gate.bar([])
         #expect(try await stand.run(.start, try addressResource("vip-0", "10.9.9.100")) == .succeeded)
     }
 
@@ -147,12 +150,11 @@ struct AddressTests {
                 gate: gate,
                 keeper: nil
             )
-            let before = gate.count
-            gate.close()
             guard case .virtualIP(let address) = vip.kind else { throw CancellationError() }
+            gate.bar([address.address])
             let operation = Operation(id: 1, kind: .start, resource: vip, timeout: .seconds(1))
             var outcome: OperationOutcome?
-            _ = operations.run(operation, address, drops: before) { outcome = $0 }
+            _ = operations.run(operation, address) { outcome = $0 }
             return outcome
         }
         #expect(outcome == .cancelled)
@@ -173,7 +175,7 @@ struct AddressTests {
                 let start = Operation(id: 1, kind: .start, resource: vip, timeout: .seconds(30))
                 var client: Result<Int32, any Error>?
                 loop.schedule(at: .zero) {
-                    _ = operations.run(start, virtual, drops: gate.count) { outcome in
+                    _ = operations.run(start, virtual) { outcome in
                         let target = Endpoint(address: virtual.address, port: 9)
                         if outcome == .succeeded { client = Result { try StreamSocket.connect(to: target).release() } }
                         loop.stop()

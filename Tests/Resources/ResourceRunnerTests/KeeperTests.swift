@@ -41,7 +41,15 @@ struct KeeperTests {
             name: "vip",
             kind: .virtualIP(VirtualIP(address: address, prefixLength: 24, interface: nil))
         )
-        keeper.manage([address])
+        try apply(.absent, until: nil)
+    }
+
+    /// Applies a table as the agent does; a nil state leaves the address out.
+    private func apply(_ state: AddressState? = .answering(.instruction), until end: Instant?) throws {
+        var table = AddressTable()
+        (table.states[address], table.timerEnd) = (state, end)
+        stand.runner.gate.bar(table.addresses { $0.ground == nil })
+        try keeper.apply(table)
     }
 
     private func set(_ name: String) async throws -> String {
@@ -57,6 +65,7 @@ struct KeeperTests {
 
     @Test
     func `No address starts on a node without a lease`() async throws {
+        try apply(until: nil)
         guard case .failed(let reason) = try await stand.run(.start, vip) else {
             Issue.record("the start did not fail")
             return
@@ -64,33 +73,35 @@ struct KeeperTests {
         #expect(reason.contains("lease"), "\(reason)")
         #expect(try await !isHere())
         #expect(try await !isHeld())
-        keeper.renew(until: Clock.monotonic() - .seconds(1))
+        try apply(until: Clock.monotonic() - .seconds(1))
         #expect(try await stand.run(.start, vip) != .succeeded)
         #expect(try await !isHere())
     }
 
     @Test
     func `An address is held from its start to its stop`() async throws {
-        keeper.renew(until: Self.inTenSeconds())
+        try apply(.absent, until: Self.inTenSeconds())
         try #require(try await eventually { try await set("virtual4").contains("10.9.9.100") })
         #expect(try await !isHeld())
+        try apply(until: Self.inTenSeconds())
         #expect(try await stand.run(.start, vip) == .succeeded)
         #expect(try await isHeld())
         #expect(try await stand.run(.stop, vip) == .succeeded)
+        try apply(.absent, until: Self.inTenSeconds())
         try #require(try await eventually { try await !isHeld() })
         #expect(try await set("virtual4").contains("10.9.9.100"))
-        keeper.manage([])
+        try apply(nil, until: Self.inTenSeconds())
         try #require(try await eventually { try await !set("virtual4").contains("10.9.9.100") })
     }
 
     @Test
     func `It is renewed with the lease, and ends with it`() async throws {
-        keeper.renew(until: Clock.monotonic() + .seconds(2))
+        try apply(until: Clock.monotonic() + .seconds(2))
         #expect(try await stand.run(.start, vip) == .succeeded)
-        keeper.renew(until: Clock.monotonic() + .seconds(100))
+        try apply(until: Clock.monotonic() + .seconds(100))
         // Only the longest renewal leaves more than two seconds.
         try #require(try await eventually { try await set("lease").contains("expires 2s") })
-        keeper.renew(until: nil)
+        try apply(until: nil)
         try #require(try await eventually { try await !isHeld() })
         #expect(try await !set("lease").contains("expires"))
     }
@@ -106,10 +117,9 @@ struct KeeperTests {
 
     @Test
     func `All are released at once, and stay silent while they are on an interface`() async throws {
-        keeper.renew(until: Self.inTenSeconds())
+        try apply(until: Self.inTenSeconds())
         #expect(try await stand.run(.start, vip) == .succeeded)
-        keeper.releaseAll()
-        keeper.manage([])
+        try apply(.silent, until: Self.inTenSeconds())
         try #require(try await eventually { try await !isHeld() })
         #expect(try await set("virtual4").contains("10.9.9.100"))
         #expect(try await isHere())
@@ -121,24 +131,23 @@ struct KeeperTests {
 
     @Test
     func `A suspended address stays configured and is resumed, even without carrier`() async throws {
-        keeper.renew(until: Self.inTenSeconds())
+        try apply(until: Self.inTenSeconds())
         #expect(try await stand.run(.start, vip) == .succeeded)
-        keeper.renew(until: nil)
-        stand.runner.gate.close()
-        keeper.releaseAll()
+        try apply(until: nil)
         #expect(try await stand.resume(vip) == .cancelled)
         #expect(try await isHere())
         #expect(try await !isHeld())
         try await network.ip("link set v1 down")
-        keeper.renew(until: Self.inTenSeconds())
+        try apply(until: Self.inTenSeconds())
         #expect(try await stand.resume(vip) == .succeeded)
         #expect(try await isHeld())
     }
 
     @Test
     func `An address that is not allowed any more is not admitted`() async throws {
-        keeper.renew(until: Self.inTenSeconds())
-        #expect(try !keeper.admit(address) { false })
+        try apply(.silent, until: Self.inTenSeconds())
+        #expect(try await stand.run(.start, vip) == .cancelled)
+        #expect(try await !isHere())
         #expect(!keeper.holds(address))
     }
 
@@ -151,8 +160,9 @@ struct KeeperTests {
             try lease.write(virtual: [address], held: [], until: nil)
         }
         let successor = try await network.run { try AddressKeeper(realtimePriority: nil) }
-        successor.renew(until: Self.inTenSeconds())
-        successor.manage([try #require(IPAddress("10.9.9.101"))])
+        var table = AddressTable()
+        (table.states[try #require(IPAddress("10.9.9.101"))], table.timerEnd) = (.absent, Self.inTenSeconds())
+        try successor.apply(table)
         try #require(try await eventually { try await set("virtual4").contains("10.9.9.101") })
         #expect(try await set("virtual4").contains("10.9.9.100"))
         successor.forgetInherited()
@@ -162,10 +172,10 @@ struct KeeperTests {
 
     @Test
     func `Tables that somebody flushed are back at the next renewal, and it is told`() async throws {
-        keeper.renew(until: Self.inTenSeconds())
+        try apply(until: Self.inTenSeconds())
         #expect(try await stand.run(.start, vip) == .succeeded)
         _ = try await network.output(of: "/usr/sbin/nft", ["flush", "ruleset"])
-        keeper.renew(until: Self.inTenSeconds())
+        try apply(until: Self.inTenSeconds())
         try #require(
             try await eventually {
                 try await network.output(of: "/usr/sbin/nft", ["list", "ruleset"]).contains("10.9.9.100 ")

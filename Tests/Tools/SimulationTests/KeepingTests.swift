@@ -108,7 +108,7 @@ struct KeepingTests {
             local: LocalPresence(NodeExecutor(node: site.holder, incarnation: 1, session: Random128(high: 1, low: 1))),
             circumstances: NodeCircumstances()
         )
-        (facts.isLearner, facts.isLingering) = (true, lingers)
+        (facts.isLearner, facts.isInOvertime) = (true, lingers)
         var (claims, effects) = (AddressClaims(), [NodeEffect]())
         _ = claims.review(facts, now: .zero + .seconds(1), into: &effects)
         #expect(effects.contains { if case .probeAddresses = $0 { true } else { false } } == lingers)

@@ -45,15 +45,10 @@ struct AddressClaims: Sendable {
     private var network: NetworkEvidence = NetworkEvidence()
     private var outage: Outage?
     private var quorumSince: Instant?
-    /// Until when the kernel serves the claims; nil while it does so under the node's lease.
-    private var kernelEnd: Instant?
     private var nextOperation: UInt64 = Claims.firstOperation
 
     /// The addresses that another host answered for in the last probe.
     var answered: Set<ResourceName> { network.answered }
-
-    /// Whether the agent has stalled for so long that another node may serve by now.
-    func hasLapsed(at now: Instant) -> Bool { kernelEnd.map { $0 <= now } == true && !claims.isEmpty }
 
     /// Whether claims can serve all resources, and no fence depends on half of the voters keeping its leases.
     static func replaceLease(in configuration: ClusterConfiguration) -> Bool {
@@ -80,8 +75,7 @@ struct AddressClaims: Sendable {
     mutating func observe(_ effect: ExecutorEffect, now: Instant) {
         guard deadline != nil else { return }
         switch effect {
-        case .suspendVirtualIPs, .dropAllVirtualIPs:
-            (claims, kernelEnd) = (claims.mapValues { Claim(resource: $0.resource) }, nil)
+        case .suspendVirtualIPs, .dropAllVirtualIPs: break
         case .run(let operation) where operation.kind == .start || operation.kind == .stop:
             guard claims.removeValue(forKey: operation.resource.name) != nil else { return }
             if operation.kind == .stop { pausedUntil[operation.resource.name] = now + CoreTimes.claimMonitorInterval }
@@ -103,6 +97,9 @@ struct AddressClaims: Sendable {
         }
         let isOver: Bool =
             facts.isLeaving || outage == nil && now >= (quorumSince ?? now) + CoreTimes.claimHandoverTimeout
+        for (name, claim) in claims where claim.resource.virtualAddress.map(facts.claimed.contains) != true {
+            claims[name] = Claim(resource: claim.resource)
+        }
         pausedUntil = pausedUntil.filter { $0.value > now }
         for (name, claim) in claims where facts.state.configuration.resource(named: name)?.kind != claim.resource.kind {
             pausedUntil[name] = now + CoreTimes.claimMonitorInterval
@@ -113,7 +110,6 @@ struct AddressClaims: Sendable {
             effects.append(.event(.claimEnded(name, isYielded: network.answered.contains(name))))
             if let claim: Claim = claims.removeValue(forKey: name) { run(.stop, claim.resource, into: &effects) }
         }
-        renew(wanted, facts, now: now, into: &effects)
         for resource in facts.state.configuration.resources where wanted.contains(resource.name) {
             if claims[resource.name] == nil { effects.append(.event(.claimed(resource.name))) }
             serve(resource, resumes: local.suspended.contains(resource.name), now: now, into: &effects)
@@ -135,22 +131,8 @@ struct AddressClaims: Sendable {
 
     /// Probes begin before the lease ends, so that their result is there when it does.
     private func needsProbes(_ facts: ClaimFacts) -> Bool {
-        outage != nil || facts.lacksGrants && facts.hasLease || !claims.isEmpty || facts.isLingering
+        outage != nil || facts.lacksGrants && facts.hasLease || !claims.isEmpty || facts.isInOvertime
             || !facts.unattended.isEmpty
-    }
-
-    private mutating func renew(
-        _ wanted: Set<ResourceName>,
-        _ facts: ClaimFacts,
-        now: Instant,
-        into effects: inout [NodeEffect]
-    ) {
-        kernelEnd = nil
-        guard !facts.hasLease, !wanted.isEmpty || facts.isLingering else { return }
-        let end: Instant = now + CoreTimes.claimLifetime * (facts.faults.claimForever ? 1000 : 1)
-        kernelEnd = end + (wanted.isSubset(of: facts.extended) ? CoreTimes.toleratedPause : .zero)
-        if !wanted.isEmpty { effects.append(.retain(until: end + facts.state.graceTimes.noQuorumTimeout)) }
-        effects.append(.serveClaims(until: end))
     }
 
     private mutating func choose(
@@ -161,8 +143,8 @@ struct AddressClaims: Sendable {
         let configuration: ClusterConfiguration = facts.state.configuration
         peer = .unknown
         guard configuration.properties.lastNodeServes == true, needsProbes(facts) else { return [] }
-        // A learner claims nothing, but an address that lingers on it must yield like any other.
-        if !facts.isLearner || facts.isLingering { deadline = network.probe(configuration, now: now, into: &effects) }
+        // A learner claims nothing, but an address in overtime must yield like any other.
+        if !facts.isLearner || facts.isInOvertime { deadline = network.probe(configuration, now: now, into: &effects) }
         if facts.isLearner { return [] }
         let waited: Duration = now - (outage?.since ?? now)
         if waited >= CoreTimes.replayWait, !exchange(&usesStoredState, with: true) { effects.append(.changed) }

@@ -21,11 +21,11 @@ struct ClaimFacts {
     var lacksGrants: Bool = true
     var isLearner: Bool = false
     var isVetoed: Bool = false
-    /// Whether an address lingers by the rule `silence`.
-    var isLingering: Bool = false
-    /// The addresses that the kernel serves through a pause of the agent.
-    var extended: [ResourceName] = []
-    /// Those of them whose holder is not heard, with their epochs.
+    /// Whether an address is in overtime by the rule `silence`.
+    var isInOvertime: Bool = false
+    /// The addresses that answer by a claim.
+    var claimed: Set<IPAddress> = []
+    /// The addresses with the rule `silence` whose holder is not heard, with their epochs.
     var unattended: [ResourceName: Epoch] = [:]
     var faults: NodeFaults = NodeFaults()
 }

@@ -3,8 +3,9 @@ import Consensus
 import Primitives
 import Recovery
 import ReplicatedState
+import Timing
 
-/// Connects the held addresses and the claims to consensus and the executor.
+/// Connects the local addresses and the claims to consensus and the executor.
 extension NodeCore {
     /// Acts on the timers that have run out during a stall, before anything can renew them.
     mutating func reviewStall(now: Instant, into effects: inout [NodeEffect]) {
@@ -15,32 +16,34 @@ extension NodeCore {
             executor.bridgeStall(until: end, now: now)
             leaseChanged(end, now: now, into: &effects)
         }
-        addresses.expire(now: now, into: &effects)
-        if claims.hasLapsed(at: now) {
-            claims.observe(.suspendVirtualIPs, now: now)
-            addresses.suspend(except: executor.unsuspendedAddresses, now: now, into: &effects)
-        }
+        addresses.expire(now: now)
     }
 
     /// Precedes the report that acknowledges a new configuration.
     mutating func updateAddressRules(isReconfigured: Bool, now: Instant, into effects: inout [NodeEffect]) {
         // A new rule must not revive an address whose lease has ended.
         if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
-        if addresses.follow(state, isReconfigured: isReconfigured, hasKernelRules: retainsAddresses, into: &effects) {
-            execute(.addresses(addresses.rules, inUse: addresses.inUse), now: now, into: &effects)
-        }
+        let hasChanged: Bool = addresses.follow(state, isReconfigured: isReconfigured)
+        addresses.follow(managers: circumstances.reported.managers, state)
+        addresses.publish(into: &effects)
+        if hasChanged { execute(.addresses(addresses.rules, inUse: addresses.inUse), now: now, into: &effects) }
     }
 
     mutating func reviewClaims(now: Instant, into effects: inout [NodeEffect]) {
         guard claims.deadline.map({ $0 <= now }) ?? needsClaims else { return }
-        let (peer, first): (AddressClaims.PeerEvidence, Int) = (claims.peer, effects.count)
-        let inputs: [ExecutorInput] = claims.review(claimFacts(now: now), now: now, into: &effects)
-        for effect in effects[first...] {
-            if case .run(let operation) = effect { addresses.observe(operation) }
-            if case .serveClaims(let end) = effect { addresses.renewed(until: end) }
+        let (peer, facts): (AddressClaims.PeerEvidence, ClaimFacts) = (claims.peer, claimFacts(now: now))
+        var decided: [NodeEffect] = []
+        let inputs: [ExecutorInput] = claims.review(facts, now: now, into: &decided)
+        if !facts.hasLease, !facts.local.holdsLease, !claimedAddresses.isEmpty || facts.isInOvertime {
+            let end: Instant = now + CoreTimes.claimLifetime * (faults.claimForever ? 1000 : 1)
+            if !claimedAddresses.isEmpty { addresses.retain(until: end + state.graceTimes.noQuorumTimeout) }
+            addresses.renew(until: end)
+        }
+        for effect in decided {
+            if case .run(let operation) = effect { run(operation, into: &effects) } else { effects.append(effect) }
         }
         let lost: Set<ResourceName> = claims.answered.union(circumstances.reported.obstacles.keys)
-        addresses.yield(lost.compactMap { state.configuration.resource(named: $0)?.virtualAddress }, into: &effects)
+        addresses.contest(lost.compactMap { state.configuration.resource(named: $0)?.virtualAddress })
         for input in inputs { execute(input, now: now, into: &effects) }
         updateCircumstances(.silentAddresses(claims.silent), now: now, into: &effects)
         if claims.peer != peer { updateQuorumSettings(now: now, into: &effects) }
@@ -78,8 +81,8 @@ extension NodeCore {
             lacksGrants: consensus.lacksGrants,
             isLearner: consensus.isNewcomer,
             isVetoed: consensus.isVetoed,
-            isLingering: addresses.deadline != nil,
-            extended: addresses.probed,
+            isInOvertime: addresses.deadline != nil,
+            claimed: addresses.table.addresses { $0.ground == .claim },
             unattended: unattendedAddresses,
             faults: faults
         )

@@ -61,7 +61,7 @@ extension NodeCore {
             updateLiveness(of: peer, now: now, into: &effects)
             updateFenceableNodes(now: now, into: &effects)
             updateCircumstances(now: now, into: &effects)
-            updateAnnouncements(into: &effects)
+            updateAnnouncements()
         case .peerRestarted(let peer, let incarnation): effects.append(.event(.peerRestarted(peer, incarnation)))
         case .proposalRefused(let token, let leader, let reason):
             proposals.refused(token, reason: reason, leader: leader, into: &effects)

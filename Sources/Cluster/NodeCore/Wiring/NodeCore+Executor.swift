@@ -14,18 +14,21 @@ extension NodeCore {
         while let effect: ExecutorEffect = executorEffects.next() {
             claims.observe(effect, now: now)
             switch effect {
-            case .dropAllVirtualIPs:
-                addresses.dropAll()
-                effects.append(.dropAllVirtualIPs)
-            case .suspendVirtualIPs: addresses.suspend(except: executor.unsuspendedAddresses, now: now, into: &effects)
-            case .run(let operation):
-                addresses.observe(operation)
-                effects.append(.run(operation))
+            case .dropAllVirtualIPs: addresses.endRetention()
+            case .suspendVirtualIPs: addresses.endLease(except: executor.unsuspendedAddresses, now: now)
+            case .run(let operation): run(operation, into: &effects)
             case .cancel(let operation): effects.append(.cancel(operation: operation))
             case .abortStop(let operation): effects.append(.abortStop(operation: operation))
             case .report(let report): publish(report, now: now, into: &effects)
             }
+            addresses.publish(into: &effects)
         }
+    }
+
+    mutating func run(_ operation: Operation, into effects: inout [NodeEffect]) {
+        addresses.begin(operation, isAssignedElsewhere: state.assignments[operation.resource.name]?.node ?? id != id)
+        addresses.publish(into: &effects)
+        effects.append(.run(operation))
     }
 
     mutating func updateProbeRequests(now: Instant, into effects: inout [NodeEffect]) {
@@ -34,8 +37,8 @@ extension NodeCore {
     }
 
     mutating func applyGraceTimes(now: Instant, into effects: inout [NodeEffect]) {
-        executor.prepare(state.graceTimes, retainsAddresses: retention.isEnabled, now: now)
-        retention.timesChanged(to: state.graceTimes, into: &effects)
+        executor.prepare(state.graceTimes, retainsAddresses: retainsAddresses, now: now)
+        killDeadline.timesChanged(to: state.graceTimes, into: &effects)
     }
 
     mutating func take(_ sheet: OrderSheet, from leader: NodeID, now: Instant, into effects: inout [NodeEffect]) {
@@ -91,10 +94,12 @@ extension NodeCore {
         if let end {
             // Addresses must be suspended before the kernel gets a lease that follows a gap.
             if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
-            addresses.renewed(until: end)
-            retention.hasReplayedLog = retention.hasReplayedLog || isPastStoredLog
-            retention.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
+            addresses.retain(until: end + state.graceTimes.noQuorumTimeout)
+            killDeadline.hasReplayedLog = killDeadline.hasReplayedLog || isPastStoredLog
+            killDeadline.leaseRenewed(until: end, times: state.graceTimes, into: &effects)
         }
+        addresses.renew(until: end)
+        addresses.publish(into: &effects)
         effects.append(.lease(until: end))
         departure.leaseChanged(end, now: now)
         if end == nil {
@@ -107,12 +112,12 @@ extension NodeCore {
         updateLiveness(of: id, now: now, into: &effects)
     }
 
-    mutating func updateAnnouncements(into effects: inout [NodeEffect]) {
+    mutating func updateAnnouncements() {
         let holders: NodeSet = consensus.leaseHolders
         let isInGrace: Bool = state.configuration.nodes.contains {
             consensus.isLost($0.id) && state.mayRun($0.id) && state.isLeftToDevices($0.id)
         }
-        retention.setContended(isInGrace || state.hasContender(of: id, isAnswering: holders.contains), into: &effects)
+        addresses.setContended(isInGrace || state.hasContender(of: id, isAnswering: holders.contains))
     }
 
     mutating func beginLeaving(now: Instant, into effects: inout [NodeEffect]) {

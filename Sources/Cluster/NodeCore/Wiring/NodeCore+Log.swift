@@ -206,7 +206,7 @@ extension NodeCore {
         updateAddressRules(isReconfigured: isReconfigured, now: now, into: &effects)
         proveVerifiedFences(now: now, into: &effects)
         updateCircumstances(now: now, into: &effects)
-        updateAnnouncements(into: &effects)
+        updateAnnouncements()
         updateProbeRequests(now: now, into: &effects)
         if isReconfigured {
             updateTiming(now: now, into: &effects)

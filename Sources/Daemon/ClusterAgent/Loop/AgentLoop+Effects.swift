@@ -24,15 +24,9 @@ extension AgentLoop {
                 if end != nil, !resources.hasHadLease { needsRefresh = true }
                 resources.renewLease(until: end)
             case .contacts(let nodes): membership.addContacts(nodes)
-            case .dropAllVirtualIPs: resources.dropAllVirtualIPs(of: core.state.configuration)
-            case .suspendVirtualIPs(let kept): resources.suspendVirtualIPs(except: kept)
-            case .silenceVirtualIPs(let addresses): resources.silence(addresses)
-            case .addressRules(let rules): resources.setRules(rules)
-            case .retain(let end): resources.retain(until: end)
-            case .serveClaims(let end): resources.serveClaims(until: end)
+            case .addressTable(let table): if let input: NodeInput = resources.apply(table) { feed(input) }
             case .probeAddresses(let virtual): addresses.probeOwners(of: virtual)
             case .deferKills(let deadline): resources.deferKills(until: deadline)
-            case .keepAnnouncing(let keeps): addresses.keepAnnouncing(keeps)
             case .run(let operation): resources.run(operation, state: core.state)
             case .abortStop(let operation): resources.abortStop(operation)
             case .cancel(let operation): resources.cancel(operation)

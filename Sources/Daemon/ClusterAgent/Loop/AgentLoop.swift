@@ -128,7 +128,7 @@ final class AgentLoop {
         var effects: [NodeEffect] = []
         core.utcOffset = Clock.utcOffset()
         core.start(
-            inheriting: resources.answeringAddresses,
+            inheriting: resources.inheritedAddresses,
             now: Clock.monotonic(),
             wallClock: Clock.wallMilliseconds(),
             into: &effects
@@ -327,7 +327,8 @@ final class AgentLoop {
         // until the log has been replayed.
         if hasCaughtUp { refreshProxy() }
         noteChangeForFeed()
-        resources.followVirtualIPs(core.state, hasCaughtUp: hasCaughtUp)
+        if let input: NodeInput = resources.checkInterfaces() { feed(input) }
+        if hasCaughtUp { resources.followVirtualIPs(core.state) }
         arbiter.follow(core.arbitersToAsk, timing: core.consensus.timing, feed: feed)
         fencing.follow(core.state, isLeading: core.isLeading, feed: feed)
         if !shutdown.hasLeft { resources.updateGuard(core.state) }

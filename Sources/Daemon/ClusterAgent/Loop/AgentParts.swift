@@ -30,6 +30,7 @@ struct AgentParts {
     let joins: JoinDesk
     let operations: OperationDesk
     let guarding: GuardDesk
+    let inheritedAddresses: InheritedAddresses
     let fences: FenceDesk
     let proxy: ProxySupervisor
     let sticks: StickDesk
@@ -104,9 +105,10 @@ struct AgentParts {
             realtime: options.realtime,
             log: log
         )
-        // First, or the former agent's addresses would escape the lease. A new container has lost the guard's list.
-        operations.inherit(guarding.inheritedAddresses.union(options.isContainer ? operations.leftAddresses : []))
-        operations.manage(core.state.configuration)
+        inheritedAddresses = operations.inherited(
+            guarded: guarding.inheritedAddresses,
+            isContainer: options.isContainer
+        )
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }
         proxy = try Self.proxySupervisor(options, sticks: sticks, inbox: inbox, log: log)

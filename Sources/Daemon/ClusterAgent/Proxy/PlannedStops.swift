@@ -45,14 +45,14 @@ struct PlannedStops {
     func began(_ operation: UInt64) -> Instant? { stops[operation]?.began }
 
     /// The stops to run now: those that are drained or out of time, and those that `skips` selects.
-    mutating func takeDue(now: Instant, skips: (UInt64) -> Bool) -> [Operation] {
+    mutating func takeDue(now: Instant, skips: (Operation) -> Bool) -> [Operation] {
         if stops.isEmpty { return [] }
         let drained: Set<IPAddress> = coordinator.drained
         var due: [Operation] = []
         for (id, stop) in stops.sorted(by: { $0.key < $1.key }) {
             if stop.isRunning {
                 if now >= stop.deadline { end(id) }
-            } else if drained.contains(stop.address) || now >= stop.deadline || skips(id) {
+            } else if drained.contains(stop.address) || now >= stop.deadline || skips(stop.operation) {
                 coordinator.skip(stop.address)
                 stops[id]?.isRunning = true
                 stops[id]?.deadline = now + Self.longestStop

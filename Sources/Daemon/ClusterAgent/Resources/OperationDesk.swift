@@ -1,6 +1,7 @@
 import ClusterModel
 import LinuxIO
 import Logging
+import NodeCore
 import Primitives
 import Recovery
 import ReplicatedState
@@ -17,20 +18,12 @@ final class OperationDesk {
     private let keeper: AddressKeeper?
     /// What an operator should know of this machine for as long as the agent runs.
     private let notices: [String]
-    /// Every address that was ordered here since the agent started, so that one whose resource is deleted meanwhile is
-    /// dropped with the rest; as many as a configuration may hold resources.
-    private(set) var ordered: Set<IPAddress> = []
-    /// Whether this agent has had a lease.
-    private(set) var hasHadLease: Bool = false
-    private var inherited: InheritedAddresses = InheritedAddresses([])
-    var unclaimed: UnclaimedAddresses = UnclaimedAddresses()
+    private(set) var table: AddressTable = AddressTable()
     /// The configuration whose virtual IPs the runner has.
-    private var followed: ConfigurationVersion?
+    private var followed: (version: ConfigurationVersion, floating: Set<IPAddress>)?
 
     /// OCF agents that move the address in their parameter `ip` or `ipv6addr` between nodes.
     private static let addressAgents: Set<String> = ["IPaddr", "IPaddr2", "IPv6addr"]
-    /// The most addresses that are remembered beyond the configuration's.
-    private static let mostOrdered = 4096
 
     init(
         settings: RunnerSettings,
@@ -54,7 +47,7 @@ final class OperationDesk {
             case .warning(let text): inbox.put(.warning(text))
             }
         }
-        dropper = try AddressDropper(for: runner)
+        dropper = try AddressDropper()
         startChecker = try StartChecker(settings: settings)
     }
 
@@ -77,62 +70,45 @@ final class OperationDesk {
     /// Whether the kernel silences virtual IPs when the lease ends, so that they can stay configured.
     var canRetainAddresses: Bool { keeper != nil }
 
-    /// The node's lease now ends then; nil: there is none.
-    func renewLease(until end: Instant?) {
-        hasHadLease = hasHadLease || end != nil
-        keeper?.renew(until: end)
+    /// What an earlier agent of this boot has left, given its guard's list; a new container has lost that list.
+    func inherited(guarded: Set<IPAddress>, isContainer: Bool) -> InheritedAddresses {
+        let left: Set<IPAddress> = isContainer ? keeper?.formerAddresses.intersection(presentAddresses) ?? [] : []
+        return InheritedAddresses(managed: guarded.union(left), answering: keeper?.inherited ?? [:])
     }
 
-    /// The addresses that an earlier agent has left answering.
-    var answeringAddresses: [IPAddress: AddressRule] { keeper?.inherited ?? [:] }
+    var presentAddresses: Set<IPAddress> { dropper.present() ?? [] }
 
-    /// The virtual IPs of an earlier agent of this boot that are still on an interface.
-    var leftAddresses: Set<IPAddress> { keeper?.formerAddresses.intersection(presentAddresses) ?? [] }
-
-    func setRules(_ rules: [IPAddress: AddressRule]) {
-        do throws(SystemError) { try keeper?.setRules(rules) } catch {
+    /// Applies a table to the runner and the kernel; returns whether the state of an address has changed.
+    func apply(_ new: AddressTable) -> Bool {
+        let former: AddressTable = exchange(&table, with: new)
+        let hasChanged: Bool = new.states != former.states
+        // First, so that a start either sees the gate or is undone by a removal.
+        if hasChanged { runner.gate.bar(new.addresses { $0.ground == nil }) }
+        do throws(SystemError) { try keeper?.apply(new) } catch {
             // Without its timer, an address would outlast a lease that the leader now relies on.
             log.error("the kernel did not take the new rules of the virtual IPs, so they are removed: \(error)")
-            let failures: [SystemError] = dropper.remove(
-                ordered.union(answeringAddresses.keys).filter { rules[$0] != .fence }
-            )
-            report(failures)
+            remove(new.managed.filter { new.rule(of: $0) != .fence })
         }
+        // A routing daemon would keep announcing a silent address on `lo`.
+        remove(new.suspended(since: former), onlyFromLoopback: true)
+        if new.isContended != former.isContended { runner.keepAnnouncing(new.isContended) }
+        return hasChanged
     }
 
-    func silence(_ addresses: Set<IPAddress>) { for address in addresses { keeper?.silence(address) } }
-
-    func serveClaims(until end: Instant) { keeper?.renew(until: end) }
-
-    /// These are the virtual IPs of the cluster, as far as the log has been replayed.
-    func manage(_ configuration: ClusterConfiguration) { keeper?.manage(claimed(of: configuration)) }
-
-    /// The virtual IPs that answer on this node only under its lease.
-    func claimed(of configuration: ClusterConfiguration) -> Set<IPAddress> {
-        let configured: Set<IPAddress> = configuration.virtualAddresses
-        unclaimed.follow(configured, own: ordered.union(inherited.remaining)) { dropper.present() }
-        return configured.union(inherited.remaining).subtracting(unclaimed.all)
+    /// Removes the expired addresses, and reports those of them and of the foreign ones that are on no interface.
+    func checkInterfaces() -> NodeInput? {
+        let awaited: Set<IPAddress> = table.addresses { $0 == .foreign || $0 == .expired }
+        remove(table.addresses { $0 == .expired })
+        guard !awaited.isEmpty, let present: Set<IPAddress> = dropper.present(), !awaited.isSubset(of: present)
+        else { return nil }
+        return .addressesMissing(awaited.subtracting(present))
     }
 
-    var presentAddresses: Set<IPAddress> { dropper.present() }
-
-    /// An earlier agent of this boot may have left these addresses on the interfaces.
-    func inherit(_ addresses: Set<IPAddress>) { inherited = InheritedAddresses(addresses) }
-
-    /// Takes the state once the log has been replayed.
-    ///
-    /// - Returns: Whether no address of an earlier agent is left that the configuration does not have.
-    func follow(_ state: ClusterState) -> Bool {
-        defer { manage(state.configuration) }
-        guard followed != state.version else { return true }
-        let configured: Set<IPAddress> = state.configuration.virtualAddresses
-        // Before the kernel is told: it stops silencing what is not configured.
-        let isPruned: Bool = inherited.prune(configured: configured, started: ordered) { obsolete in
-            let failures: [SystemError] = dropper.remove(obsolete)
-            return report(failures)
-        }
+    /// Passes the configured virtual IPs to the runner.
+    func follow(_ state: ClusterState) {
+        var floating: Set<IPAddress> = table.managed
+        if let followed, followed == (state.version, floating) { return }
         var virtual: [ResourceName: VirtualIP] = [:]
-        var floating: Set<IPAddress> = ordered.union(inherited.remaining)
         for resource in state.configuration.resources {
             switch resource.kind {
             case .virtualIP(let address): virtual[resource.name] = address
@@ -141,8 +117,7 @@ final class OperationDesk {
             case .ocf, .process, .systemd: break
             }
         }
-        if runner.follow(virtual, floating: floating), isPruned { followed = state.version }
-        return isPruned
+        if runner.follow(virtual, floating: floating) { followed = (state.version, table.managed) }
     }
 
     /// Lets the kernel forget the virtual IPs that only an earlier agent knew.
@@ -154,19 +129,6 @@ final class OperationDesk {
         return notices + [trouble].compactMap(\.self)
     }
 
-    /// Records the address that a start or stop claims or abandons.
-    func note(_ operation: Operation) {
-        guard case .virtualIP(let virtual) = operation.resource.kind else { return }
-        guard !operation.leavesRunning else {
-            ordered.remove(virtual.address)
-            inherited.abandon(virtual.address)
-            return unclaimed.abandon(virtual.address)
-        }
-        guard operation.kind == .start else { return unclaimed.claim(virtual.address) }
-        unclaimed.claim(virtual.address, after: operation.id)
-        if ordered.count < Self.mostOrdered { ordered.insert(virtual.address) }
-    }
-
     func run(_ operation: Operation) { runner.run(operation) }
 
     func cancel(_ operation: UInt64) { runner.cancel(operation) }
@@ -174,31 +136,11 @@ final class OperationDesk {
     /// Tells the neighbours again who has the addresses.
     func announceAgain() { runner.announceAgain() }
 
-    /// Repeats that until told otherwise, and looks for others who answer for them.
-    func keepAnnouncing(_ keeps: Bool) { runner.keepAnnouncing(keeps) }
-
-    /// Silences every other virtual IP and leaves it configured, except on `lo`, where it would keep attracting routed traffic.
-    func suspendVirtualIPs(except kept: Set<IPAddress> = []) {
-        // In this order: a start that has passed the gate is released, and a later one is refused.
-        dropper.cancelStarts()
-        keeper?.releaseAll(except: kept)
-        if !ordered.isEmpty { report(dropper.remove(ordered, onlyFromLoopback: true)) }
-    }
-
-    /// Takes every virtual IP from this node's interfaces, now.
-    func dropAllVirtualIPs(of configuration: ClusterConfiguration) {
-        suspendVirtualIPs()
-        let addresses = ordered.union(claimed(of: configuration))
-        if addresses.isEmpty { return }
-        let failures: [SystemError] = dropper.drop(addresses)
-        report(failures)
-    }
-
-    /// Logs failed removals; returns whether there were none.
-    @discardableResult
-    private func report(_ failures: [SystemError]) -> Bool {
-        for failure in failures { log.error("a virtual IP could not be removed: \(failure)") }
-        return failures.isEmpty
+    private func remove(_ addresses: Set<IPAddress>, onlyFromLoopback: Bool = false) {
+        guard !addresses.isEmpty else { return }
+        for failure in dropper.remove(addresses, onlyFromLoopback: onlyFromLoopback) {
+            log.error("a virtual IP could not be removed: \(failure)")
+        }
     }
 
     /// Ends the runner.

@@ -27,12 +27,14 @@ final class ResourceExecutor {
     private var matchedVersion: ConfigurationVersion?
     private var managers: [ResourceName: String] = [:]
     private let incarnation: Incarnation
+    let inheritedAddresses: InheritedAddresses
 
     init(_ parts: AgentParts) throws(SystemError) {
         managerWatch = try ManagerWatch.start(log: parts.log) { [inbox = parts.inbox] in inbox.put(.managerClaims($0)) }
         incarnation = parts.core.incarnation
         node = parts.identity.node
         operations = parts.operations
+        inheritedAddresses = parts.inheritedAddresses
         leaseGuard = parts.guarding
         lease = parts.leaseWord
         proxy = parts.proxy
@@ -45,24 +47,15 @@ final class ResourceExecutor {
     var nextDeadline: Instant? { plannedStops.nextDeadline }
     var warnings: [String] { operations.warnings + leaseGuard.warnings }
     /// Whether this agent has held a lease since it started.
-    var hasHadLease: Bool { operations.hasHadLease }
+    private(set) var hasHadLease: Bool = false
 
     // MARK: The lease and the guard
 
-    /// Publishes the end of the lease to the guard and the proxy, then to the kernel; nil means no lease.
+    /// Publishes the end of the lease to the guard and the proxy; nil means no lease.
     func renewLease(until end: Instant?) {
         lease.end = end
-        operations.renewLease(until: end)
+        hasHadLease = hasHadLease || end != nil
     }
-
-    /// Lets claimed virtual IPs answer without a lease; the guard must know before the kernel does.
-    func serveClaims(until end: Instant) {
-        lease.claimsEnd = end
-        operations.serveClaims(until: end)
-    }
-
-    /// Publishes until when the guard leaves running resources for the next agent to adopt.
-    func retain(until end: Instant?) { lease.retention = end }
 
     /// Publishes until when the guard lets leased processes run without a lease.
     func deferKills(until deadline: Instant) { lease.killDeadline = deadline }
@@ -76,29 +69,19 @@ final class ResourceExecutor {
 
     /// Updates the list of what the guard stops when the lease ends.
     func updateGuard(_ state: ClusterState) {
-        let addresses: Set<IPAddress> = operations.ordered.union(operations.claimed(of: state.configuration))
         let isLeftRunning: Bool =
             state.leavesRunning(node, incarnation) || state.probes?.leftRunning[node] != nil && !hasHadLease
         let spared: [ResourceName] = isLeftRunning ? state.configuration.resources.map(\.name) : Array(managers.keys)
-        leaseGuard.update(state, on: node, addresses: addresses, spared: Set(spared))
+        leaseGuard.update(state, on: node, addresses: operations.table.managed, spared: Set(spared))
     }
 
     /// Returns the resources that another cluster manager has, if they have changed.
     func matchClaims(_ state: ClusterState) -> NodeInput? {
-        defer { followClaimedAddresses(state) }
         guard exchange(&matchedVersion, with: state.version) != state.version else { return nil }
         let matched: [ResourceName: String] = claims.managers(of: state.configuration.resources)
         guard exchange(&managers, with: matched) != matched else { return nil }
         _ = managerWatch.post(.contested(!matched.isEmpty))
         return .managers(matched)
-    }
-
-    /// An address that this cluster serves stays silent on its other nodes, whichever program adds it there.
-    private func followClaimedAddresses(_ state: ClusterState) {
-        let theirs: [Resource] = managers.keys.filter { state.assignments[$0] == nil }.compactMap {
-            state.configuration.resource(named: $0)
-        }
-        operations.unclaimed.managedElsewhere = Set(theirs.compactMap(\.heldAddress))
     }
 
     /// Lets the guard exit, because nothing runs here any more.
@@ -123,17 +106,9 @@ final class ResourceExecutor {
         {
             return
         }
-        // An address that another node serves must stay silent here.
-        let staysSilent: Bool =
-            operation.leavesRunning && state.assignments[operation.resource.name]?.node ?? node != node
-        if operation.kind == .stop, case .virtualIP = operation.resource.kind, !staysSilent {
-            operations.note(operation)
-            operations.manage(state.configuration)
-            updateGuard(state)
-        }
+        if operation.kind == .stop, operation.resource.isAddress { updateGuard(state) }
         if operation.kind == .start {
             // Whatever must stop with the lease is in the guard's list before it starts.
-            operations.note(operation)
             updateGuard(state)
             if let reason = leaseGuard.objection(to: operation.resource.instance) {
                 inbox.put(.operationEnded(operation.resource.name, operation: operation.id, .failed(reason)))
@@ -152,7 +127,7 @@ final class ResourceExecutor {
     /// Cancels an operation; of a planned stop only the drain is cancelled.
     func cancel(_ operation: UInt64) {
         guard plannedStops.began(operation) != nil else { return operations.cancel(operation) }
-        runPlannedStops { $0 == operation }
+        runPlannedStops { $0.id == operation }
     }
 
     /// Drops a planned stop unless its drain is over.
@@ -163,10 +138,7 @@ final class ResourceExecutor {
         inbox.put(.operationEnded(name, operation: operation, .cancelled))
     }
 
-    func operationEnded(_ operation: UInt64) {
-        plannedStops.end(operation)
-        operations.unclaimed.operationEnded(operation)
-    }
+    func operationEnded(_ operation: UInt64) { plannedStops.end(operation) }
 
     /// Answers a query about resource agents, on another thread.
     func answer(_ query: ResourceAgentQuestion, level: UInt8, reply: @escaping AdminReply) {
@@ -211,31 +183,24 @@ final class ResourceExecutor {
 
     // MARK: Virtual IPs and drains
 
-    /// Passes the configured virtual IPs on, and forgets those of an earlier agent once that is safe.
-    func followVirtualIPs(_ state: ClusterState, hasCaughtUp: Bool) {
-        guard hasCaughtUp else { return operations.manage(state.configuration) }
-        guard operations.follow(state), operations.hasHadLease else { return }
+    /// Applies a table, and ends the drains of addresses that no longer answer; returns what the core must know.
+    func apply(_ table: AddressTable) -> NodeInput? {
+        // The guard must know before the kernel does.
+        if let end: Instant = table.retentionEnd { lease.retention = end }
+        lease.claimsEnd = table.timerEnd ?? .zero
+        guard operations.apply(table) else { return nil }
+        runPlannedStops { $0.resource.virtualAddress.flatMap { table.states[$0]?.ground } == nil }
+        return operations.checkInterfaces()
+    }
+
+    func checkInterfaces() -> NodeInput? { operations.checkInterfaces() }
+
+    /// Passes the replayed configuration on, and forgets what an earlier agent had once that is safe.
+    func followVirtualIPs(_ state: ClusterState) {
+        operations.follow(state)
+        guard hasHadLease else { return }
         operations.forgetInherited()
         leaseGuard.forgetInherited()
-    }
-
-    /// Removes every virtual IP from the interfaces now, and ends all drains.
-    func dropAllVirtualIPs(of configuration: ClusterConfiguration) {
-        operations.dropAllVirtualIPs(of: configuration)
-        runPlannedStops { _ in true }
-    }
-
-    /// The addresses that an earlier agent has left answering.
-    var answeringAddresses: [IPAddress: AddressRule] { operations.answeringAddresses }
-
-    func setRules(_ rules: [IPAddress: AddressRule]) { operations.setRules(rules) }
-
-    func silence(_ addresses: Set<IPAddress>) { operations.silence(addresses) }
-
-    /// Silences every other virtual IP but leaves it configured, and ends all drains.
-    func suspendVirtualIPs(except kept: Set<IPAddress>) {
-        operations.suspendVirtualIPs(except: kept)
-        runPlannedStops { _ in true }
     }
 
     /// Takes the server drains that the proxy was just given.
@@ -252,7 +217,7 @@ final class ResourceExecutor {
     }
 
     /// Runs the waiting stops that are due, and those whose drain is skipped.
-    private func runPlannedStops(skippingDrain skips: (UInt64) -> Bool) {
+    private func runPlannedStops(skippingDrain skips: (Operation) -> Bool) {
         let now: Instant = Clock.monotonic()
         for operation in plannedStops.takeDue(now: now, skips: skips) {
             operations.run(operation)

@@ -60,9 +60,6 @@ final class VirtualIPMonitor {
 
     func probeOwners(of virtual: [Resource]) { operations.runner.probeOwners(of: virtual) }
 
-    /// Starts or stops the periodic announcement of this node's virtual IPs.
-    func keepAnnouncing(_ keeps: Bool) { operations.keepAnnouncing(keeps) }
-
     /// Announces the virtual IPs when a lost peer returns: during a partition neighbors may have seen another owner.
     func peerChanged(_ peer: NodeID, to state: PeerState) {
         switch state {

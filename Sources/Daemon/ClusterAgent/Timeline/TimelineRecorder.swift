@@ -26,6 +26,7 @@ final class TimelineRecorder {
     private var peers: [NodeID] = []
     /// The start or stop in progress of each resource; monitors that pass do not wake the worker.
     private var transitions: [ResourceName: UInt64] = [:]
+    private var addressTable: AddressTable = AddressTable()
     private var reportSequence: UInt64?
     private var plansSeen: UInt64 = 0
     private var nextTick: Instant = .zero
@@ -64,12 +65,9 @@ final class TimelineRecorder {
             case .run(let operation) where [.start, .stop, .kill].contains(operation.kind) && !operation.leavesRunning:
                 transitions[operation.resource.name] = operation.id
                 record(.operationBegan(operation), core: core)
-            case .suspendVirtualIPs(let kept):
-                let own: Int = core.state.configuration.addressUnits.count {
-                    core.state.assignments[$0.name]?.node == core.id
-                }
-                if kept.isEmpty || kept.count < own { record(.virtualIPsSuspended, core: core) }
-            case .silenceVirtualIPs: record(.virtualIPsSuspended, core: core)
+            case .addressTable(let table):
+                let former: AddressTable = exchange(&addressTable, with: table)
+                if !table.suspended(since: former).isEmpty { record(.virtualIPsSuspended, core: core) }
             case .fenceForQuorum(let node, let incarnation, _): record(.quorumFenceBegan(node, incarnation), core: core)
             case .event(let event): observe(event, core: core)
             case .left, .rejoin: recordDeparture(core)

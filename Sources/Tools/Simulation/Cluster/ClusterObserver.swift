@@ -234,7 +234,7 @@ struct ClusterObserver: Sendable {
             return false
         }
         // S12 covers what was started manually.
-        if activity.isSilent || activity.manualSince != nil { return false }
+        if host.silences(activity) || activity.manualSince != nil { return false }
         // S16 covers these.
         if host.lacksInstruction(for: activity, at: time) { return false }
         let isGuarded = isAddress(name) || !isFencing

@@ -57,7 +57,6 @@ extension ClusterSimulator {
         host.keepsContacts = false
         host.operations = [:]
         host.agents.restart(bootedAt: host.poweredOnAt, faults: options.agentFaults)
-        updateKernel(.suspendVirtualIPs(except: Set(host.rules.keys)), index)
         host.killed = []
         host.pause = nil
         host.isLeaving = false
@@ -166,8 +165,7 @@ extension ClusterSimulator {
             case .lease(let end):
                 if options.machines.isVerbose { note(index, end == nil ? "has no lease" : "has a lease") }
                 if end != nil, !hosts[index].holdsLease(at: now) { hosts[index].leaseSince = now }
-                (hosts[index].leaseWord, hosts[index].claimsEnd) = (end, .zero)
-                if let end { hosts[index].overtimeEnd = end + CoreTimes.toleratedPause }
+                hosts[index].leaseWord = end
                 feedWatchdog(index, until: end)
                 if end != nil { observer.getsLease(hosts[index]) }
                 observer.needsActivityCheck = true
@@ -177,9 +175,7 @@ extension ClusterSimulator {
                 note(index, "hears of \(nodes.map(\.name).joined(separator: " "))")
                 let host = hosts[index]
                 host.contacts = Set((host.contacts.isEmpty ? voters : host.contacts) + nodes.map(\.id)).sorted()
-            case .dropAllVirtualIPs: dropAddresses(index)
-            case .suspendVirtualIPs, .silenceVirtualIPs, .addressRules, .serveClaims: updateKernel(effect, index)
-            case .retain(let end): hosts[index].retentionEnd = end
+            case .addressTable(let table): apply(table, index)
             case .probeAddresses(let resources): probeAddresses(resources, index)
             case .run(let operation): begin(operation, index)
             case .abortStop(let id): endOperation(index, hosts[index].disk.incarnation, id, .cancelled)
@@ -200,7 +196,7 @@ extension ClusterSimulator {
             case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
             case .changed where succeeded != nil:
                 queue.insert(.request(index, agent.core.incarnation, .attributes), at: now)
-            case .changed, .keepAnnouncing: break
+            case .changed: break
             case .event(let event): observe(agent, index, event)
             case .releaseGuard: hosts[index].watchdog.end()
             case .left:

@@ -16,6 +16,7 @@ extension ClusterSimulator {
         hosts[index].isAdmitted = false
         hosts[index].leaseWord = nil
         hosts[index].killDeadline = .zero
+        hosts[index].addresses = AddressTable()
         hosts[index].active = [:]
         hosts[index].falselyDead = 0
         hosts[index].watchdog.end()
@@ -243,7 +244,7 @@ extension ClusterSimulator {
             }
             return "\(resource.name) runs on \(places)\(reasons.isEmpty ? "" : ", for the leader says \(reasons)")"
         }
-        if hosts.contains(where: { $0.id == place && $0.active[resource.name]?.isSilent == true }) {
+        if hosts.contains(where: { $0.id == place && $0.active[resource.name].map($0.silences) == true }) {
             return "\(resource.name) is suspended on \(place)"
         }
         if let given = state.assignments[resource.name], given.drain != nil {

@@ -71,12 +71,6 @@ extension ClusterSimulator {
         queue.insert(.tell(index, incarnation, .operationEnded(runner.name, operation: id, outcome)), at: now)
     }
 
-    mutating func dropAddresses(_ index: Int) {
-        let dropped = hosts[index].active.keys.filter { observer.isAddress($0) }.sorted()
-        if !dropped.isEmpty { note(index, "drops \(dropped.joined(separator: ", "))") }
-        for name in dropped { hosts[index].active[name] = nil }
-    }
-
     /// Where nothing is ever fenced, a guard has killed what ran when the lease of an agent that could not do it ended.
     mutating func guardProcesses(_ index: Int) {
         guardAddresses(index)

@@ -15,8 +15,8 @@ extension ClusterSimulator {
             incarnation: host.disk.incarnation,
             startedBy: 0,
             history: host.history,
-            isSilent: observer.isAddress(unit),
-            manualSince: state.probes?.last ?? 0
+            manualSince: state.probes?.last ?? 0,
+            address: state.configuration.resource(named: unit)?.virtualAddress
         )
         host.deaths.remove(unit)
     }

@@ -10,40 +10,32 @@ extension ClusterSimulator {
     /// How long a probe waits for answers.
     private static let answerTime: TrueTime = 40_000_000
 
-    /// Carries out an effect on the kernel's tables.
-    mutating func updateKernel(_ effect: NodeEffect, _ index: Int) {
+    /// Applies a table as the agent and the kernel do.
+    mutating func apply(_ table: AddressTable, _ index: Int) {
         let host: SimulatedHost = hosts[index]
-        switch effect {
-        case .serveClaims(let end): (host.claimsEnd, host.overtimeEnd) = (end, end + CoreTimes.toleratedPause)
-        case .addressRules(let rules): host.rules = rules
-        case .silenceVirtualIPs(let addresses): silence(index, where: addresses.contains)
-        case .suspendVirtualIPs(let kept):
-            silence(index) { !kept.contains($0) }
-            for (name, activity) in host.active where activity.address != nil { host.active[name]?.isLingering = true }
-        default: preconditionFailure("not an effect on the kernel's tables")
-        }
+        let former: AddressTable = exchange(&host.addresses, with: table)
+        host.retentionEnd = table.retentionEnd ?? host.retentionEnd
         observer.needsActivityCheck = true
-    }
-
-    /// A start that is under way was admitted before, and ends silent too.
-    private func silence(_ index: Int, where isMeant: (IPAddress) -> Bool) {
-        let host: SimulatedHost = hosts[index]
-        let silenced: [UInt64: Operation] = host.operations.filter {
-            host.silencedStarts.contains($0) || $1.resource.virtualAddress.map(isMeant) == true
+        guard table.states != former.states else { return }
+        let suspended: Set<IPAddress> = table.suspended(since: former)
+        for (name, activity) in host.active.sorted(by: { $0.key < $1.key }) {
+            guard let address: IPAddress = activity.address else { continue }
+            if suspended.contains(address) { note(index, "suspends \(name)") }
+            if case .overtime? = table.states[address]?.ground { host.active[name]?.hasHadOvertime = true }
+            guard table.states[address] == .expired else { continue }
+            note(index, "drops \(name)")
+            host.active[name] = nil
         }
-        host.silencedStarts = Set(silenced.keys)
-        for (name, activity) in host.active.sorted(by: { $0.key < $1.key }) where !activity.isSilent {
-            guard observer.isAddress(name), activity.address.map(isMeant) != false else { continue }
-            note(index, "suspends \(name)")
-            host.active[name]?.isSilent = true
-        }
+        let missing: Set<IPAddress> = table.addresses { $0 == .foreign || $0 == .expired }
+            .subtracting(host.active.values.compactMap(\.address))
+        if !missing.isEmpty { queue.insert(.tell(index, host.disk.incarnation, .addressesMissing(missing)), at: now) }
     }
 
     /// The guard removes an address without a timer at the end of the retention.
     func guardAddresses(_ index: Int) {
         let host: SimulatedHost = hosts[index]
-        guard !host.rules.isEmpty, host.retentionEnd < host.clock.local(now) else { return }
-        for (name, activity) in host.active where host.rule(of: activity) == .fence && !activity.isSilent {
+        guard !host.addresses.rules.isEmpty, host.retentionEnd < host.clock.local(now) else { return }
+        for (name, activity) in host.active where host.rule(of: activity) == .fence && !host.silences(activity) {
             host.active[name] = nil
             host.deaths.insert(name)
         }
@@ -84,35 +76,39 @@ extension SimulatedHost {
         !has(.carrier, at: time) && !has(.uplink, at: time) && port.serviceFrom <= time
     }
 
-    func rule(of activity: Activity) -> AddressRule { activity.address.flatMap { rules[$0] } ?? .lease }
+    func rule(of activity: Activity) -> AddressRule { activity.address.map(addresses.rule) ?? .lease }
 
-    /// Whether the kernel and the guard let a held address answer.
+    /// Whether the table keeps an address silent, whatever its timer says.
+    func silences(_ activity: Activity) -> Bool {
+        activity.address.flatMap { addresses.states[$0] }.map { $0 != .foreign && $0.ground == nil } ?? false
+    }
+
+    /// Whether the kernel and the guard let an address answer that the table does not silence.
     func serves(_ activity: Activity, at time: TrueTime, lateness: Duration = .zero) -> Bool {
         let end: Instant =
             switch rule(of: activity) {
-            case .lease: claimsEnd
-            case .silence: overtimeEnd
+            case .lease: addresses.timerEnd ?? .zero
+            case .silence: addresses.overtimeEnd
             case .fence: retentionEnd
             }
-        return holdsLease(at: time, lateness: lateness) || isPowered && end + lateness > clock.local(time)
+        return isPowered && end + lateness > clock.local(time)
     }
 
     func answers(for address: ResourceName, at time: TrueTime) -> Bool {
-        active[address].map { !$0.isSilent && serves($0, at: time) } ?? false
+        active[address].map { !silences($0) && serves($0, at: time) } ?? false
     }
 
     /// Whether an address has the weaker guarantee of `last-node-serves` now.
     func lacksInstruction(for activity: Activity, at time: TrueTime) -> Bool {
-        activity.isClaim || rule(of: activity) == .silence && (activity.isLingering || !holdsLease(at: time))
+        activity.isClaim || rule(of: activity) == .silence && (activity.hasHadOvertime || !holdsLease(at: time))
     }
 
     /// A new agent replaces the kernel's tables, and holds only what outlasts a lease and still answers.
-    func inheritAddresses(at time: TrueTime) -> [IPAddress: AddressRule] {
+    func inheritAddresses(at time: TrueTime) -> InheritedAddresses {
         let answering: [IPAddress] = active.compactMap { answers(for: $0.key, at: time) ? $0.value.address : nil }
         port.prober = SimulatedProber()
-        rules = rules.filter { answering.contains($0.key) }
-        overtimeEnd = clock.local(time) + CoreTimes.toleratedPause
-        return rules
+        let rules: [IPAddress: AddressRule] = addresses.rules.filter { answering.contains($0.key) }
+        return InheritedAddresses(managed: addresses.managed, answering: rules)
     }
 }
 

@@ -83,13 +83,11 @@ final class SimulatedHost {
         var startedBy: UInt64
         /// The history whose nodes know of it.
         var history: Int
-        /// Whether it is an address that the kernel keeps silent whatever the lease says.
-        var isSilent: Bool = false
         /// If it was started manually, the newest probe request at that time.
         var manualSince: UInt64?
         var address: IPAddress?
         /// Whether it is an address that has outlasted a lease or an agent.
-        var isLingering: Bool = false
+        var hasHadOvertime: Bool = false
     }
 
     let id: NodeID
@@ -122,11 +120,8 @@ final class SimulatedHost {
     var leaseWord: Instant?
     /// Until when the guard lets processes run without a lease.
     var killDeadline: Instant = .zero
-    /// Until when claimed addresses answer without a lease.
-    var claimsEnd: Instant = .zero
-    /// The addresses that outlast the lease, and until when those with the rule `silence` do.
-    var rules: [IPAddress: AddressRule] = [:]
-    var overtimeEnd: Instant = .zero
+    /// The last table that an agent of this boot has applied.
+    var addresses: AddressTable = AddressTable()
     /// When the guard removes the addresses with the fence rule.
     var retentionEnd: Instant = .zero
     /// Since when it has held one without a gap.
@@ -149,8 +144,6 @@ final class SimulatedHost {
     var startedTwice: Set<ResourceName> = []
     /// Starts that the guard has killed.
     var killed: Set<UInt64> = []
-    /// Operations that were under way when the addresses were suspended.
-    var silencedStarts: Set<UInt64> = []
     /// When its agent woke last, and how often at that moment.
     var wokenAt: TrueTime = -1
     var wakesAtOnce = 0

@@ -141,7 +141,6 @@ struct SimulatedRunner {
             incarnation: host.disk.incarnation,
             startedBy: operation.id,
             history: host.history,
-            isSilent: host.silencedStarts.contains(operation.id) && isAddress,
             address: operation.resource.virtualAddress
         )
         host.deaths.remove(name)
