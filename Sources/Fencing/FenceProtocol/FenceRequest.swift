@@ -78,6 +78,12 @@ public struct FenceRequest: Sendable {
             values[name] = String(seconds)
         }
         if metadata?.parameter("disable_timeout") != nil { values["disable_timeout"] = "0" }
+        // The readings that follow take up the rest of the agent's default wait.
+        if action == .off, let wait: Int64 = metadata?.parameter("power_wait")?.defaultValue.flatMap({ Int64($0) }),
+            wait > 0
+        {
+            values["power_wait"] = String(wait - FenceSequence.readingInterval.components.seconds)
+        }
         values.merge(device.parameters) { _, given in given }
         values.merge(device.secrets.mapValues(\.exposed)) { _, given in given }
         values["action"] = action.rawValue

@@ -43,6 +43,23 @@ struct FenceRequestTests {
         )
     }
 
+    @Test(arguments: [
+        ("2", FenceAction.off, ["power_wait=1"]), ("4", .off, ["power_wait=3"]), ("0", .off, []), ("2", .on, []),
+    ])
+    func `The readings overlap an agent's default power_wait, but not the operator's`(
+        wait: String,
+        action: FenceAction,
+        expected: [String]
+    ) throws {
+        let parameter = "<parameter name=\"power_wait\"><content default=\"\(wait)\"/></parameter>"
+        let text = "<resource-agent name=\"f\"><parameters>\(parameter)</parameters></resource-agent>"
+        let agent = try AgentMetadata(parsing: Array(text.utf8))
+        #expect(try lines(action, agent).filter { $0.hasPrefix("power_wait") } == expected)
+        var device = ipmi
+        device.parameters["power_wait"] = "7"
+        #expect(try lines(action, to: device, agent).contains("power_wait=7"))
+    }
+
     @Test
     func `The plug goes by the name that the agent has, and is the node's name where no other is given`() throws {
         #expect(try lines(.off, try metadata(["port"])).contains("port=7"))
