@@ -18,6 +18,8 @@ public struct Link: Hashable, Sendable {
     public var master: UInt32?
     /// The index of the link that a VLAN or macvlan sits on, if that is in the same network namespace.
     public var parent: UInt32?
+    /// The lowest index among the links that carry its packets, which all VLANs of one cable or bond share.
+    public var port: UInt32
 
     /// Joins the parts.
     public init(
@@ -28,7 +30,7 @@ public struct Link: Hashable, Sendable {
         hardwareAddress: [UInt8],
         mtu: UInt32
     ) {
-        self.index = index
+        (self.index, port) = (index, index)
         self.name = name
         self.flags = flags
         self.hardwareType = hardwareType
@@ -86,6 +88,30 @@ public struct Link: Hashable, Sendable {
         }
         if hasForeignParent { parent = nil }
         guard !name.isEmpty else { return nil }
+    }
+}
+
+extension [Link] {
+    /// The most layers of VLANs, bonds and bridges that are followed.
+    public static let deepestStack: Int = 8
+
+    /// The links with their `port` set.
+    func withPorts() -> [Link] {
+        var ports: [UInt32: UInt32] = reduce(into: [:]) { $0[$1.index] = $1.index }
+        for _ in 0..<Self.deepestStack {
+            let before: [UInt32: UInt32] = ports
+            for link in self {
+                let port: UInt32 = Swift.min(ports[link.index] ?? .max, link.parent.flatMap { ports[$0] } ?? .max)
+                ports[link.index] = port
+                if let master: UInt32 = link.master { ports[master] = Swift.min(ports[master] ?? .max, port) }
+            }
+            if ports == before { break }
+        }
+        return map { link in
+            var link: Link = link
+            link.port = ports[link.index] ?? link.index
+            return link
+        }
     }
 }
 

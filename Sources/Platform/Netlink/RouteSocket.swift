@@ -25,6 +25,7 @@ public struct RouteSocket: ~Copyable, Sendable {
     /// All interfaces.
     public mutating func links() throws(SystemError) -> [Link] {
         try list(Link.listing(sequence: socket.nextSequence()), type: UInt16(RTM_NEWLINK)) { Link(parsing: $0) }
+            .withPorts()
     }
 
     /// All addresses.

@@ -11,6 +11,7 @@ struct HostEvidence {
         var awaitsReply: Bool = false
         var echoSentAt: Instant?
         var hasEchoed: Bool = false
+        var hasAnnounced: Bool = false
         var awaitsEcho: Bool = false
         /// Whether the host has tried to forward the last echo request.
         var isForwarded: Bool = false
@@ -33,6 +34,8 @@ struct HostEvidence {
     let host: HardwareAddress
     /// Whether it answers ARP for addresses that it does not have.
     var isProxy: Bool = false
+    /// Whether it has answered ARP or NDP for a virtual IP or a node's address, or announced one.
+    var isExposed: Bool = false
     private(set) var heardAt: Instant = .zero
     private(set) var askedAt: Instant = .zero
     private var entries: [IPAddress: Entry] = [:]
@@ -66,6 +69,13 @@ struct HostEvidence {
     func answers(for addresses: [IPAddress]) -> Bool {
         !outage.isFinal && addresses.contains { entries[$0]?.misses.isFinal == false }
     }
+
+    /// Whether it has shown more than ARP or NDP replies, which a proxy sends too.
+    func hasProven(_ address: IPAddress) -> Bool {
+        mayServe(address) && entries[address].map { $0.hasEchoed || $0.hasAnnounced } == true
+    }
+
+    mutating func noteAnnouncement(of address: IPAddress) { entries[address]?.hasAnnounced = true }
 
     func anchor(among peers: [IPAddress]) -> IPAddress? {
         (peers + [IPAddress.linkLocal(of: host)]).first { entries[$0]?.answeredAt != nil }

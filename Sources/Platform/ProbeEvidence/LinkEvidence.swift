@@ -14,9 +14,14 @@ public struct LinkEvidence: Sendable {
         var isSearching: Bool = false
         /// Also final once a holder is known, because the next one announces itself.
         var searches: Misses = Misses()
+        /// The hosts that have answered an echo request, but neither ARP nor NDP.
+        var hidden: Set<HardwareAddress> = []
+        /// The newest of them, until searches have shown whether it hides the address.
+        var suspect: HardwareAddress?
     }
 
     private static let mostHosts: Int = 64
+    private static let mostHiddenHosts: Int = 1024
     /// How many hosts get an echo request for an address without a holder.
     private static let mostCandidates: Int = 3
     private static let broadcastsPerRound: Int = 3
@@ -59,6 +64,7 @@ public struct LinkEvidence: Sendable {
     public mutating func noteHeld(_ address: IPAddress, isNew: Bool, now: Instant) {
         targets[address, default: Target()].wantedAt = now
         targets[address]?.searches = .final
+        targets[address]?.suspect = nil
         if isNew { release(address) }
     }
 
@@ -74,6 +80,7 @@ public struct LinkEvidence: Sendable {
         for (address, target) in targets where target.isSearching && now >= target.searchedAt + Probe.timeout {
             targets[address]?.isSearching = false
             targets[address]?.searches.add(now: now)
+            if targets[address]?.searches.isFinal == true { targets[address]?.suspect = nil }
         }
     }
 
@@ -119,10 +126,17 @@ public struct LinkEvidence: Sendable {
             let isSearched: Bool = purpose == .conflict ? searches.latest > since : searches.showSilence(since: since)
             if !presumed.isEmpty {
                 verdicts[address] = answered.isEmpty ? .presumed(presumed) : .answered(answered)
+            } else if purpose == .takeover, let suspect: HardwareAddress = targets[address]?.suspect {
+                verdicts[address] = .presumed([suspect])
             } else {
                 verdicts[address] = !all.contains(.unknown) && (isSearched || isAlone) ? .silent : .unknown
             }
         }
+    }
+
+    /// Whether a host that may serve the address has answered an echo request for it, or announced it.
+    public func isProven(_ address: IPAddress) -> Bool {
+        targets[address]?.suspect != nil || hosts.values.contains { $0.hasProven(address) }
     }
 
     /// Whether every peer's own address is silent, which saves waiting for a search of each virtual IP.
@@ -141,6 +155,7 @@ public struct LinkEvidence: Sendable {
         guard let target: Target = targets[address] else { return }
         var host: HostEvidence = hosts[answer.host] ?? HostEvidence(answer.host)
         switch answer.kind {
+        case .echo where !host.isExposed: return verify(host, hasExposed: address)
         case .echo: host.takeEcho(from: address, now: now)
         case .timeExceeded:
             for key in hosts.keys where key.suffix(answer.host.count) == answer.host[...] {
@@ -153,6 +168,7 @@ public struct LinkEvidence: Sendable {
         case .announcement:
             host.isProxy = false
             host.reopen(address, now: now)
+            host.noteAnnouncement(of: address)
             if now <= readAt + Self.announcementLifetime { host.confirm(address, now: now) }
             release(address)
         case .reply(let sender):
@@ -164,14 +180,35 @@ public struct LinkEvidence: Sendable {
             if target.isSearching, address.family == .v4, let kind: Probe.Kind = target.searchKind { host.prefer(kind) }
             nextSearch = max(nextSearch, target.searchedAt + Self.searchPause)
         }
+        if address != .linkLocal(of: host.host) { host.isExposed = true }
         if !target.searches.isFinal { targets[address]?.searches = .final }
-        if hosts[answer.host] == nil, hosts.count >= Self.mostHosts,
+        targets[address]?.suspect = nil
+        store(host)
+    }
+
+    /// Clients cannot reach a host that hides an address from ARP, as the real servers of LVS do.
+    ///
+    /// One search asks all such hosts. The first few are also asked directly, because a cache may answer the search.
+    private mutating func verify(_ host: HostEvidence, hasExposed address: IPAddress) {
+        guard var target: Target = targets[address], target.hidden.count < Self.mostHiddenHosts,
+            target.hidden.insert(host.host).inserted
+        else { return }
+        (target.suspect, target.searches) = (host.host, Misses())
+        targets[address] = target
+        guard target.hidden.count <= Self.mostCandidates else { return }
+        var host: HostEvidence = host
+        host.hint(address)
+        store(host)
+    }
+
+    private mutating func store(_ host: HostEvidence) {
+        if hosts[host.host] == nil, hosts.count >= Self.mostHosts,
             let oldest: HostEvidence = orderedHosts.min(by: { $0.heardAt < $1.heardAt })
         {
             for lost in targets.keys where oldest.mayServe(lost) { targets[lost]?.searches = Misses() }
             hosts[oldest.host] = nil
         }
-        hosts[answer.host] = host
+        hosts[host.host] = host
     }
 
     private mutating func release(_ address: IPAddress) {
@@ -208,7 +245,7 @@ public struct LinkEvidence: Sendable {
         let due: [IPAddress] = vacant.filter { targets[$0]?.isSearching == false }.sorted { rank($0) < rank($1) }
         var probes: [Probe] = []
         for address in due.prefix(Self.broadcastsPerRound) {
-            let isAwaited: Bool = !isLocated(address) && !isAlone
+            let isAwaited: Bool = !isLocated(address) && (!isAlone || targets[address]?.suspect != nil)
             guard isAwaited || now >= nextBackgroundSearch,
                 budget.admit(isAwaited ? purpose.priority : .background, now: now)
             else { break }
@@ -226,7 +263,7 @@ public struct LinkEvidence: Sendable {
     }
 
     private mutating func echo(_ addresses: [IPAddress], vacant: [IPAddress], now: Instant) -> [Probe] {
-        let known: [HostEvidence] = orderedHosts.sorted { $0.heardAt > $1.heardAt }
+        let known: [HostEvidence] = orderedHosts.filter(\.isExposed).sorted { $0.heardAt > $1.heardAt }
         var probes: Set<Probe> = []
         for host in known {
             let due: [IPAddress] = addresses.filter(host.mayServe) + host.untried

@@ -20,9 +20,6 @@ struct NetworkSnapshot {
     var links: [Link]
     var addresses: [InterfaceAddress]
 
-    /// The most layers of VLANs, bridges and bonds that are followed.
-    private static let deepestStack: Int = 8
-
     /// Where an address is configured now.
     func binding(of address: IPAddress) -> Binding? {
         guard let present = addresses.first(where: { $0.address == address }),
@@ -132,7 +129,7 @@ struct NetworkSnapshot {
     /// A link and all that carry its traffic: its parent, its ports, and theirs.
     func stack(under index: UInt32) -> Set<UInt32> {
         var stack: Set<UInt32> = [index]
-        for _ in 0..<Self.deepestStack {
+        for _ in 0..<[Link].deepestStack {
             let before: Int = stack.count
             for link in links {
                 if let master = link.master, stack.contains(master) { stack.insert(link.index) }

@@ -63,4 +63,18 @@ struct InterfaceChoiceTests {
         #expect(throws: InterfaceChoice.Failure.invalidPrefix(33)) { try Self.find("10.0.0.1", prefix: 33) }
         #expect(throws: InterfaceChoice.Failure.self, "loopback is no place") { try Self.find("127.0.0.2") }
     }
+
+    @Test
+    func `VLANs, bridges and bonds of one cable share a port`() {
+        // Two ports of the bond 4, its VLANs 5 and 6, the bridge 7 over 6 and a container's 8, and another cable.
+        let lower: [(parent: UInt32?, master: UInt32?)] = [
+            (nil, 4), (nil, 4), (nil, nil), (4, nil), (4, 7), (nil, nil), (nil, 7), (nil, nil),
+        ]
+        let links = zip(UInt32(2)..., lower).map { index, lower in
+            var link = Link(index: index, name: "l\(index)", flags: 0, hardwareType: 1, hardwareAddress: [], mtu: 1500)
+            (link.parent, link.master) = lower
+            return link
+        }
+        #expect(links.withPorts().map(\.port) == [2, 3, 2, 2, 2, 2, 8, 9])
+    }
 }

@@ -21,6 +21,8 @@ struct LinkEvidenceTests {
         var hasProxy: Bool = false
         var peerForwards: Bool = false
         var lostRequests: Int = 0
+        /// Hosts that have all virtual IPs, and answer no ARP for them.
+        var realServers: [HardwareAddress] = []
         var evidence: LinkEvidence = LinkEvidence()
         private(set) var now: Instant = .zero + .seconds(100)
         private(set) var requests: [Instant] = []
@@ -61,9 +63,15 @@ struct LinkEvidenceTests {
             defer { now = now + interval }
             evidence.follow(addresses, peers: [anchor], now: now)
             evidence.receive([], now: now)
-            let answers = evidence.plan(wanted, purpose, now: now).flatMap { [answer($0), route($0)] }
+            let answers = evidence.plan(wanted, purpose, now: now).flatMap { [answer($0), route($0)] + echoes($0) }
             evidence.receive(answers.compactMap(\.self), now: now + Probe.timeout)
             return evidence.verdicts(on: wanted, purpose, since: now, now: now + Probe.timeout)
+        }
+
+        private func echoes(_ probe: Probe) -> [ProbeAnswer?] {
+            guard probe.kind == .echo, addresses.contains(probe.address) else { return [] }
+            return realServers.filter { [$0, Probe.broadcast].contains(probe.host) }
+                .map { ProbeAnswer(kind: .echo, address: probe.address, host: $0) }
         }
 
         private func route(_ probe: Probe) -> ProbeAnswer? {
@@ -119,6 +127,34 @@ struct LinkEvidenceTests {
             #expect(network.taken.count == count)
             #expect((0..<100).allSatisfy { _ in network.run(1) == [.silent] })
         }
+    }
+
+    @Test(arguments: [1, 100])
+    func `Hosts that hide the address from ARP are no holders`(count: UInt8) {
+        var network = Network(1)
+        network.realServers = (0..<count).map { [2, 0, 0, 0, 1, $0] }
+        network.idle()
+        #expect(network.run(10) == [.answered([peer])])
+        network.served = []
+        network.run(12)
+        #expect(network.taken == [ip(100)])
+        #expect((0..<100).allSatisfy { _ in network.run(1) == [.silent] })
+    }
+
+    @Test
+    func `An unknown holder is never silent while its echo replies await ARP`() {
+        var network = Network(20)
+        #expect((0..<100).allSatisfy { _ in !network.run(1).contains(.silent) })
+        #expect(network.addresses.allSatisfy(network.evidence.isProven))
+    }
+
+    @Test
+    func `ARP replies alone prove no holder`() {
+        var network = Network(1)
+        network.dropped = [.echo]
+        #expect(network.run(10).allSatisfy { $0.hosts == [peer] } && !network.evidence.isProven(ip(100)))
+        network.evidence.receive([ProbeAnswer(kind: .announcement, address: ip(100), host: peer)], now: network.now)
+        #expect(network.evidence.isProven(ip(100)))
     }
 
     @Test

@@ -3,7 +3,7 @@ public import Primitives
 public import ProbeEvidence
 internal import Synchronization
 
-/// Sends all probes and announcements of a node, so that they share each link's evidence and packet budget.
+/// Sends all probes and announcements of a node, so that they share each link's evidence and each port's budget.
 ///
 /// No call waits for an answer. Sockets are opened in the network namespace of the thread that first needs them.
 public final class AddressProber: Sendable {
@@ -37,6 +37,8 @@ public final class AddressProber: Sendable {
     public static let answerTimeout: Duration = Probe.timeout
 
     private let channels: Mutex<[UInt32: Channel]> = Mutex([:])
+    /// By `Link.port`; locked after `channels`.
+    private let budgets: Mutex<[UInt32: PacketBudget]> = Mutex([:])
     private let announcer: Mutex<Announcer?> = Mutex(nil)
 
     /// Opens no socket yet.
@@ -80,6 +82,11 @@ public final class AddressProber: Sendable {
         since: Instant
     ) -> (verdicts: [IPAddress: ProbeVerdict], time: Instant) {
         use(origin.link) { ($0.evidence.verdicts(on: addresses, purpose, since: since, now: $1), $1) }
+    }
+
+    /// Those of some addresses for which `LinkEvidence.isProven` is false.
+    public func unproven(_ addresses: [IPAddress], from origin: ProbeOrigin) -> [IPAddress] {
+        channels.withLock { all in addresses.filter { all[origin.link.index]?.evidence.isProven($0) != true } }
     }
 
     /// Records that this node has started an address.
@@ -127,7 +134,10 @@ public final class AddressProber: Sendable {
         channels.withLock { all in
             let now: Instant = Clock.monotonic()
             all[link.index, default: Channel()].read(now: now)
-            return body(&all[link.index, default: Channel()], now)
+            if let budget = budgets.withLock({ $0[link.port] }) { all[link.index]?.evidence.budget = budget }
+            let value: Value = body(&all[link.index, default: Channel()], now)
+            budgets.withLock { [budget = all[link.index]?.evidence.budget] in $0[link.port] = budget }
+            return value
         }
     }
 
