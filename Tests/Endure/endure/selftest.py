@@ -193,21 +193,29 @@ class CrashTests(unittest.TestCase):
         self.assertEqual(without_branch_restarts([notice, killed, ended]), [notice, killed, ended])
 
 
-def is_overlap(seconds: float, address: str = VIPS[0], split: float = 0, rule: bool = True, site: bool = True) -> bool:
-    """Two hosts answer from 10 s on, and the network is split for the first `split` seconds of that."""
+def is_overlap(
+    seconds: float, address: str = VIPS[0], split: float = 0, rule: bool = True, alone: float = 0, pause: float = 0
+) -> bool:
+    """One host answers from 10 s on, and a second one `alone` later; a split and a pause also begin at 10 s."""
     probes = range(int(10 * seconds) + 1)
-    replies = [Sample(10 + number / 10, [address, str(number), host]) for number in probes for host in "ab"]
-    return any(second_holders(replies, [cut(10, 10 + split)] if split else [], rule, site))
+    replies = [
+        Sample(10 + number / 10, [address, str(number), host])
+        for number in probes
+        for host in ("ab" if number >= 10 * alone else "a")
+    ]
+    pauses = [Window(Effect.FROZEN, ["a"], 10, 10 + pause)] if pause else []
+    return any(second_holders(replies, [cut(10, 10 + split)] if split else [], pauses, rule))
 
 
 class AddressTests(unittest.TestCase):
-    def test_last_node_serves_allows_a_split_and_four_seconds_in_site_rounds(self) -> None:
-        self.assertEqual([is_overlap(seconds) for seconds in (3.5, 4.5)], [False, True])
-        self.assertEqual([is_overlap(seconds, split=9) for seconds in (12.5, 13.5)], [False, True])
+    def test_last_node_serves_bounds_the_overlap_after_a_collision_or_a_split(self) -> None:
+        self.assertEqual([is_overlap(seconds) for seconds in (0.5, 0.8)], [False, True])
+        self.assertEqual([is_overlap(seconds, split=9) for seconds in (9.5, 9.9)], [False, True])
+        self.assertEqual([is_overlap(seconds, pause=9) for seconds in (3.7, 4.0)], [False, True])
 
-    def test_other_rounds_allow_a_split_and_two_seconds_after_it(self) -> None:
-        self.assertTrue(is_overlap(0, site=False))
-        self.assertEqual([is_overlap(seconds, split=9, site=False) for seconds in (10.5, 11.5)], [False, True])
+    def test_no_node_starts_an_address_that_answers(self) -> None:
+        self.assertTrue(is_overlap(1, alone=1))
+        self.assertTrue(is_overlap(4, alone=4, pause=3))
 
     def test_fencing_allows_nothing(self) -> None:
         self.assertTrue(is_overlap(0, split=9, rule=False))

@@ -19,26 +19,36 @@ POWER_SILENCE = 3.0
 POWER_PRECISION = 0.5
 # The longest time without an answer under a mild fault, beyond the length of a blip.
 MILD_OUTAGE = 4.0
-# For how long an address may have two holders with `last-node-serves`, unless its network is split.
-CLAIM_OVERLAP: float = 4.0
-# Second answers that are closer together belong to one overlap.
+# The guarantee of `last-node-serves` (docs/internals/safety.md#claims): how long two holders may answer after they have
+# started together or a split has ended, and how much longer while an agent does not run.
+OVERLAP: float = 0.6
+TOLERATED_PAUSE: float = 3.2
+# Answers that are closer together belong to one overlap, or to one tenure of a holder.
 OVERLAP_GAP: float = 1.0
 
 
 def second_holders(
-    replies: Sequence[Sample], splits: Sequence[Window], last_node_serves: bool, is_site: bool
+    replies: Sequence[Sample], splits: Sequence[Window], pauses: Sequence[Window], last_node_serves: bool
 ) -> Iterator[str]:
     first: dict[str, str] = {}
+    # The first and the latest answer of each holder's tenure.
+    tenures: dict[str, tuple[float, float]] = {}
     began = latest = -math.inf
     for at, (address, number, holder) in replies:
+        # Only the address that is not tied to fencing has the weaker guarantee.
+        is_claimable = last_node_serves and address == VIPS[0]
+        if is_claimable:
+            since, last = tenures.get(holder, (at, at))
+            tenures[holder] = (since if at - last < OVERLAP_GAP else at, at)
         if first.setdefault(number, holder) == holder:
             continue
-        # Nodes that cannot probe each other may each take the address that is not tied to fencing.
-        if last_node_serves and address == VIPS[0]:
-            if any(w.begin <= at <= (w.end if is_site else w.recovered) for w in splits):
+        if is_claimable:
+            if any(w.begin <= at <= w.end for w in splits):
                 continue
             began, latest = began if at - latest < OVERLAP_GAP else at, at
-            if is_site and at - began <= CLAIM_OVERLAP:
+            cause = max([min(tenures[holder][0], tenures[first[number]][0])] + [w.end for w in splits if w.end <= at])
+            pause = TOLERATED_PAUSE if any(w.begin <= at and began <= w.recovered for w in pauses) else 0
+            if began - cause <= OVERLAP and at - began <= OVERLAP + pause:
                 continue
         yield f"{first[number]} and {holder} answered for {address} at {clock(at)}"
         return
@@ -92,8 +102,8 @@ class Traces:
             yield f"Member ({instance}) ran without the preceding group member at {clock(at)}"
 
     def check_addresses(self, last_node_serves: bool) -> Iterator[str]:
-        is_site = any(fault.is_site for fault in self._round.faults)
-        return second_holders(self.samples["arp"], self._round.partitions, last_node_serves, is_site)
+        pauses = [w for w in self._round.windows if w.effect in (Effect.FROZEN, Effect.KILLED)]
+        return second_holders(self.samples["arp"], self._round.partitions, pauses, last_node_serves)
 
     def check_answers(self) -> Iterator[str]:
         for at, (client, verdict) in self.samples["requests"]:
