@@ -336,7 +336,7 @@ targets += group(
             "Guard",
             [
                 "CLinux", "ClusterModel", "LinuxIO", "Netlink", "Primitives", "Processes", "ProgramLog",
-                "ReplicatedState",
+                "ReplicatedState", "Timing",
             ]
         ),
         tests("OCFTests", ["ClusterModel", "OCF", "Primitives", "ReplicatedState"]),

@@ -16,6 +16,8 @@ public struct NotifyTracker: Sendable {
     private var inheritsStandby: Bool = false
     /// The resources that were added while this node was master, and have not started yet.
     private var joining: Set<ResourceName> = []
+    /// Whether the master's commands must run again.
+    private var isRepeatDue: Bool = false
     private let nodeName: NodeName?
     private let addresses: [ResourceName]
     private let members: [ResourceName]
@@ -27,6 +29,7 @@ public struct NotifyTracker: Sendable {
         let members: [ResourceName] = script.resources.flatMap(configuration.members(of:))
         (self.script, self.state, self.members) = (script, former?.state, members)
         if let former, former.state == .master {
+            isRepeatDue = former.isRepeatDue
             joining = Set(members).subtracting(former.members).union(former.joining)
         }
         checks = Set(members.flatMap(configuration.nodeChecks(of:)))
@@ -49,6 +52,11 @@ public struct NotifyTracker: Sendable {
         if state == .master, addresses.flatMap({ formerHolders[$0] ?? [] }).contains(where: { $0 != nodeName }) {
             state = nil
         }
+    }
+
+    /// Makes a master repeat its commands, because the kernel has dropped the routes of one of its addresses.
+    public mutating func addressReturned(_ address: ResourceName) {
+        if state == .master, addresses.contains(address) { isRepeatDue = true }
     }
 
     /// The commands for a change of state, in order; none if there is no change.
@@ -75,7 +83,8 @@ public struct NotifyTracker: Sendable {
             let isVetoed: Bool = checks.contains { $0.weight == nil && fails(results[$0.name]) }
             next = isVetoed || states.contains(.fault) ? .fault : .backup
         }
-        guard exchange(&state, with: next) != next else { return [] }
+        let repeats: Bool = exchange(&isRepeatDue, with: false)
+        guard exchange(&state, with: next) != next || repeats else { return [] }
         if exchange(&inheritsStandby, with: false), next == .backup || next == .fault { return [] }
         let own: [String]? =
             switch next {

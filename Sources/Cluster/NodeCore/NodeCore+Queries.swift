@@ -64,7 +64,7 @@ extension NodeCore {
     /// Whether the applied state is at least as new as that of every earlier incarnation of this node.
     public var hasReplayedLog: Bool { knowsItsPeers || isPastStoredLog || claims.usesStoredState }
     /// The virtual IPs that this node serves without an instruction of a leader.
-    public var claimedAddresses: Set<ResourceName> { claims.published.addresses }
+    public var claimedAddresses: Set<ResourceName> { claims.advice.addresses }
     /// Whether the silent peer of a pair still answers for a virtual IP, which keeps this node from continuing alone.
     public var isPeerServing: Bool { claims.peer == .serving }
     /// What must happen before each virtual IP moves away from a lost node.
@@ -124,7 +124,7 @@ extension NodeCore {
 
     /// The arbiters that this node must probe in case it has to continue alone; empty if it has no vote.
     public var arbitersToAsk: [IPAddress] {
-        guard state.configuration.isPairWithoutFencing else { return [] }
+        guard state.configuration.pair?.kind == .unfenced else { return [] }
         // A demoted voter keeps its vote until the next voter set is committed.
         let hasVote: Bool =
             state.configuration.node(id)?.role.votes == true

@@ -188,15 +188,16 @@ public struct NodeCore: Sendable {
     ) {
         guard !levelGate.isTooOld else { return }
         self.wallClock = wallClock
+        if case .overtimeEnded = input { addresses.endOvertime(now: now) }
         reviewStall(now: now, into: &effects)
-        if case .operationEnded(_, let operation, let outcome) = input { addresses.end(operation, outcome) }
-        if !claims.intercept(input, now: now) { route(input, now: now, into: &effects) }
+        route(input, now: now, into: &effects)
         finishInput(now: now, into: &effects)
     }
 
     private mutating func route(_ input: NodeInput, now: Instant, into effects: inout [NodeEffect]) {
         switch input {
-        case .addressesProbed: break
+        case .overtimeEnded: break
+        case .addressesProbed(let round): claims.take(round, now: now)
         case .addressesMissing(let missing): addresses.noteMissing(missing)
         case .tick: tick(now: now, into: &effects)
         case .message(let message, let from): receive(message, from: from, now: now, into: &effects)
@@ -237,6 +238,7 @@ public struct NodeCore: Sendable {
             step(.stalled(duration), now: now, into: &effects)
             updateService(now: now, into: &effects)
         case .operationEnded(let resource, let operation, let outcome):
+            addresses.end(operation, outcome)
             execute(.operationEnded(resource, operation: operation, outcome), now: now, into: &effects)
         case .processExited(let resource, let startedBy, let reason):
             execute(.processExited(resource, startedBy: startedBy, reason: reason), now: now, into: &effects)

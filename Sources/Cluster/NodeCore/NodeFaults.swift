@@ -29,6 +29,8 @@ package struct NodeFaults: Hashable, Sendable {
     @Planted package var forgetKnownAnswers: Bool
     /// A node keeps a claimed address although another host answers for it.
     @Planted package var neverYield: Bool
+    /// An instruction starts an address without probes.
+    @Planted package var startBesideHolder: Bool
     /// The kernel serves claimed addresses without a time limit.
     @Planted package var claimForever: Bool
     /// A minority that has booted trusts its voter set.

@@ -28,8 +28,10 @@ public enum NodeInput: Sendable {
     case health(HealthReport)
     /// Something happened to a resource that its monitor should see now.
     case check(ResourceName)
-    /// Whether another host answers for each virtual IP of `probeAddresses` that could be probed.
-    case addressesProbed([ResourceName: Bool], sentAt: Instant)
+    /// The answer to `probeAddresses`.
+    indirect case addressesProbed(ProbeRound)
+    /// The guard has not renewed the kernel's timer of the rule `silence`, as when the whole host hangs.
+    case overtimeEnded
     /// These foreign or expired addresses of the `addressTable` are on no interface.
     case addressesMissing(Set<IPAddress>)
     /// This node's own addresses.

@@ -136,7 +136,7 @@ public struct PartitionOutlook {
         core.state.configuration.resource(named: unit)?.isClaimable == true
     }
 
-    /// The virtual IPs that `last-node-serves` would let a node keep or take.
+    /// The virtual IPs that a node would keep or take without a quorum.
     private func claimable(on node: NodeID, beside running: Set<ResourceName>) -> Set<ResourceName> {
         var chosen: Set<ResourceName> = []
         for candidate in candidates(on: node, beside: running) {
@@ -151,7 +151,7 @@ public struct PartitionOutlook {
     }
 
     private func candidates(on node: NodeID, beside running: Set<ResourceName>) -> [ClaimPolicy.Candidate] {
-        guard core.state.configuration.properties.lastNodeServes == true, core.retainsAddresses else { return [] }
+        guard core.usesClaims else { return [] }
         var policy: ClaimPolicy = ClaimPolicy()
         policy.update(
             core.state,
@@ -161,7 +161,7 @@ public struct PartitionOutlook {
             obstacles: core.reports[node]?.obstacles ?? [:],
             here: running
         )
-        return policy.candidates.filter { isClaimable($0.name) }
+        return policy.candidates.filter { $0.isShared || isClaimable($0.name) }
     }
 }
 

@@ -18,6 +18,9 @@ public struct AddressRules: Hashable, Sendable {
     /// Those that do not follow the lease.
     private var rules: [ResourceName: AddressRule] = [:]
 
+    /// See `ClusterConfiguration.sharedAddresses`.
+    public package(set) var shared: [ResourceName] = []
+
     /// Every address follows the lease.
     public init() {}
 
@@ -25,14 +28,14 @@ public struct AddressRules: Hashable, Sendable {
     public init(_ state: ClusterState, graph: ColocationGraph? = nil) {
         let configuration: ClusterConfiguration = state.configuration
         guard state.protocolLevel >= AddressRecords.protocolLevel,
-            configuration.resources.contains(where: \.isClaimable),
+            configuration.resources.contains(where: \.isAddress),
             let member: Node = configuration.nodes.first(where: \.role.runsResources)
         else { return }
         let graph: ColocationGraph = graph ?? ColocationGraph(configuration)
+        shared = configuration.sharedAddresses(graph)
         let ties: AddressTies = AddressTies(configuration, graph, on: member.id, here: [])
         // One of two voters has no quorum until the other is proven dead.
-        let isFencedPair: Bool =
-            configuration.properties.stonithEnabled && configuration.nodes.count == 2 && configuration.voters.count == 2
+        let isFencedPair: Bool = configuration.pair.map { $0.kind != .unfenced && !$0.hasSatellites } == true
         for name in configuration.resources.filter(\.isClaimable).map(\.name) {
             let requirement: Requirement = configuration.requirement(of: name, in: graph)
             guard requirement != .nothing, configuration.isUnit(name) else { continue }
@@ -58,8 +61,19 @@ public struct AddressRules: Hashable, Sendable {
     }
 }
 
+extension ClusterConfiguration {
+    /// The cloned virtual IPs that are meant for all nodes, and so need no quorum.
+    public func sharedAddresses(_ graph: ColocationGraph) -> [ResourceName] {
+        let members: [Node] = nodes.filter(\.role.runsResources)
+        return clonedAddresses.filter { name in
+            clone(of: name)?.maximum ?? .max >= members.count
+                && members.first.map { requirement(of: unit(of: name, on: $0.id), in: graph) } == .nothing
+        }
+    }
+}
+
 extension Resource {
-    /// Whether it is a virtual IP, and not on `lo`, from which the guard removes it without a lease.
+    /// Whether it is a virtual IP, and not on `lo`, where it cannot be probed.
     public var isClaimable: Bool {
         if case .virtualIP(let virtual) = kind { !virtual.isOnLoopback } else { false }
     }

@@ -67,6 +67,7 @@ public enum AddressState: Hashable, Sendable {
             return .absent
         case (.silent, .stopped), (.expired, .stopped), (.expired, .missing), (.foreign, .missing): return .absent
         case (_, .abandoned), (.absent, .managedElsewhere), (.silent, .managedElsewhere): return .foreign
+        case (.answering(.claim), .leaseEnded): return self
         case (.answering(.overtime), .leaseEnded):
             assert(rule != .lease, "an address outlasts the lease without a rule")
             return self

@@ -8,7 +8,7 @@ public struct AddressTable: Hashable, Sendable {
     public package(set) var rules: [IPAddress: AddressRule] = [:]
     /// When the timer of the rule `lease` ends, as a lease or a claim has renewed it; nil if it has been stopped.
     public package(set) var timerEnd: Instant?
-    /// When that of the rule `silence` ends.
+    /// Until when the guard renews that of the rule `silence`.
     public package(set) var overtimeEnd: Instant = .zero
     /// Until when addresses stay on their interfaces, with their connections; nil before the first renewal.
     public package(set) var retentionEnd: Instant?

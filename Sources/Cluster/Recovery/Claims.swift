@@ -1,13 +1,17 @@
 import ClusterModel
 public import Primitives
+import ReplicatedState
 
-/// What a node serves without a quorum, which its executor must leave in place (docs/internals/safety.md).
+/// What probes and `ClaimPolicy` advise the executor about virtual IPs (docs/internals/safety.md#claims).
 public struct Claims: Hashable, Sendable {
-    /// The operations of claims are numbered from here, apart from the executor's.
-    public static let firstOperation: UInt64 = 1 << 62
-
-    /// The virtual IPs that answer without an instruction of a leader.
+    /// The addresses to serve without an instruction of a leader.
     public var addresses: Set<ResourceName> = []
+    /// Whether another node may be serving without a quorum, so that every start waits for `vacant`.
+    public var needsProbes: Bool = false
+    /// The awaited addresses that no other host serves.
+    public var vacant: Set<ResourceName> = []
+    /// The addresses that another host serves, and that must stay or fall silent here.
+    public var taken: Set<ResourceName> = []
 
     /// Nothing is claimed.
     public init() {}
@@ -17,26 +21,29 @@ public struct Claims: Hashable, Sendable {
 public struct LocalPresence: Sendable {
     /// The units that run or are starting under the executor's control.
     public private(set) var active: Set<ResourceName> = []
-    /// The virtual IPs that are configured here, but that the executor keeps silent.
+    /// The virtual IPs among them whose start has ended.
+    public private(set) var running: Set<ResourceName> = []
+    /// The virtual IPs that are configured here, but have no valid instruction.
     public private(set) var suspended: Set<ResourceName> = []
     /// The virtual IPs that are known not to be here.
     public private(set) var absent: Set<ResourceName> = []
+    /// The virtual IPs that were started for a claim.
+    public private(set) var claimed: [ResourceName: IPAddress] = [:]
+    /// See `NodeExecutor.awaitedAddresses`.
+    public let awaited: Set<ResourceName>
     /// Whether the executor has a lease.
     public let holdsLease: Bool
 
     /// Reads the executor's state.
     public init(_ executor: borrowing NodeExecutor) {
-        holdsLease = executor.lease.isHeld
+        (holdsLease, awaited) = (executor.lease.isHeld, executor.awaitedAddresses)
         for (name, cell) in executor.cells where !executor.isManagedElsewhere(name) {
-            switch cell.phase {
-            case .running where !cell.isVoid, .found where !cell.isVoid, .starting where !cell.isVoid:
-                if cell.isSuspended, cell.operation?.kind != .start {
-                    suspended.insert(name)
-                } else {
-                    active.insert(name)
-                }
-            case .stopped, .failed: if cell.resource.isAddress { absent.insert(name) }
-            default: break
+            if case .serving? = cell.claim { claimed[name] = cell.resource.virtualAddress }
+            if cell.isClaimable {
+                if cell.isDown { absent.insert(name) } else { suspended.insert(name) }
+            } else if [.running, .found, .starting].contains(cell.phase), !cell.isVoid, cell.claim == nil {
+                active.insert(name)
+                if cell.resource.isAddress, cell.isRunning { running.insert(name) }
             }
         }
     }

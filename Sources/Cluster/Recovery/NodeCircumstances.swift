@@ -32,6 +32,8 @@ public struct NodeCircumstances: Hashable, Sendable {
 
     /// See `NodeReport.silentAddresses`.
     public var silentAddresses: [ResourceName: Epoch] = [:]
+    /// See `NodeReport.takenAddresses`.
+    public var takenAddresses: [ResourceName] = []
 
     /// Nothing is known yet.
     public init() {}
@@ -48,6 +50,7 @@ public struct NodeCircumstances: Hashable, Sendable {
         report.diskDelay = diskDelay
         report.health = health
         report.silentAddresses = silentAddresses.isEmpty ? nil : silentAddresses
+        report.takenAddresses = takenAddresses.isEmpty ? nil : takenAddresses
         report.hears = hears.isEmpty ? nil : hears
     }
 }

@@ -14,11 +14,15 @@ extension NodeExecutor {
         takeProbeRequests()
         permitWaits.review(cells, now: now)
         var pass: Pass = Pass(now: now, cells: cells.values, path: addressPath)
+        awaitedAddresses = []
         for name in pass.order(names) {
             guard var cell = cells[name] else { continue }
             endUnanswered(&cell, name, &pass, into: &effects)
             advance(&cell, name, &pass, into: &effects)
             if let operation = cell.operation { _ = pass.isDue(operation.until) }
+            if cell.resource.isAddress, cell.isWanted, needsProbes(cell), cell.isDown || cell.isSuspended {
+                awaitedAddresses.insert(name)
+            }
             cells[name] = cell
         }
         if hasProbedAll, configuration != nil {
@@ -60,6 +64,7 @@ extension NodeExecutor {
             if let effect = cell.interruptOperation(mayDrain: mayDrain, isStopDue: isDue) { effects.append(effect) }
             return
         }
+        if cell.resource.isAddress, serveClaim(&cell, &pass, into: &effects) { return }
         if abandonIfDue(&cell, pass.now, into: &effects) || delegatesStop(&cell, &pass) { return }
         // Both only restore what was, so they apply in maintenance too.
         adoptIfOrdered(&cell, &pass)
@@ -277,7 +282,7 @@ extension NodeExecutor {
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease.isHeld, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
-        if addressesInUse.contains(name) { return false }
+        if addressesInUse.contains(name) || cells[name].map(awaitsProbes) == true { return false }
         // Its agent computes a score from the attributes.
         if awaitedEntry != nil, cells[name]?.resource.isPromotableInstance == true { return false }
         return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)
@@ -329,16 +334,20 @@ extension NodeExecutor {
         _ cell: inout ResourceCell,
         _ now: Instant,
         isRequested: Bool = false,
+        isClaim: Bool = false,
         into effects: inout [ExecutorEffect]
     ) {
         assert(cell.operation == nil, "two operations run on one resource")
-        assert(kind != .start || lease.isHeld, "a resource starts without a lease")
-        assert(kind != .start || sheet != nil || faults.resumeWithoutSheet, "a resource starts without a sheet")
+        assert(kind != .start || isClaim || lease.isHeld, "a resource starts without a lease")
+        assert(
+            kind != .start || isClaim || sheet != nil || faults.resumeWithoutSheet,
+            "a resource starts without a sheet"
+        )
         let resource = kind == .monitor ? monitored(cell) : cell.resource
         let timeout: Duration = cell.timeout(of: kind, resource.operations)
         var operation = Operation(id: nextOperation, kind: kind, resource: resource, timeout: timeout)
-        operation.isRequested = isRequested
-        operation.leavesRunning = kind == .stop && isAbandoned(cell)
+        (operation.isRequested, operation.isClaim) = (isRequested, isClaim)
+        operation.leavesRunning = kind == .stop && !isClaim && isAbandoned(cell)
         if case .killing = cell.phase { operation.followsKill = kind != .kill }
         operation.resumes = kind == .start && cell.isSuspended
         if kind == .stop, isRequested, !operation.leavesRunning { operation.drainTimeout = drainTimeout(of: cell) }
@@ -360,6 +369,10 @@ extension ResourceCell {
         (running.drains, running.isRecheck) = (new.drainTimeout != nil, new.isRecheck)
         running.isRequestedProbe = new.kind == .probe && exchange(&isProbeDue, with: false)
         if new.kind == .stop { running.stopBegan = now }
+        running.isClaim = new.isClaim
+        if claim != nil, !new.isClaim, new.kind == .start || new.kind == .stop {
+            claim = new.kind == .stop ? .paused(until: now + CoreTimes.claimMonitorInterval) : nil
+        }
         operation = running
     }
 

@@ -36,7 +36,7 @@ extension NodeExecutor {
         sheets.leaseEnded()
         if faults.ignoreLeaseEnd { return lease.forget() }
         let end: Instant = lease.end(now: now, mayRetain: !leaving)
-        suspendAddresses(since: end, now: now, into: &effects)
+        suspendAddresses(into: &effects)
         for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + lease.retention }
         voidUnlessKept(into: &effects)
         if lease.hasOverrun { reviewAfterOverrun() }
@@ -64,12 +64,6 @@ extension NodeExecutor {
         for name in names where !isFrozen(name) && (needsLease(name) || cells[name]?.resource.copy?.promoted != nil) {
             cells[name]?.reviewAfterGuard()
         }
-    }
-
-    mutating func take(_ new: Claims, into effects: inout [ExecutorEffect]) -> Bool {
-        claims = new
-        if lease.endedAt != nil || lease.isQuorumTimeoutOver { voidUnlessKept(into: &effects) }
-        return true
     }
 
     /// Stops what ran on without a lease.

@@ -16,6 +16,7 @@ extension NodeExecutor {
         guard var cell = cells[resource], let running = cell.operation, running.id == operation else { return false }
         (cell.operation, cell.hasExited) = (nil, false)
         switch (cell.phase, running.kind) {
+        case _ where running.isClaim: cell.endClaimOperation(running.kind, outcome)
         case (_, .notify): cell.endNotification(outcome)
         case (_, .reload): endReload(&cell, outcome)
         case (.found, _):

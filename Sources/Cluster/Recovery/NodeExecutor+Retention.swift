@@ -21,13 +21,10 @@ extension NodeExecutor {
     public func hasLapsed(at now: Instant) -> Bool { lease.hasLapsed(at: now) }
 
     /// Silences the addresses at the end of a lease, or drops them where they cannot be retained.
-    mutating func suspendAddresses(since end: Instant, now: Instant, into effects: inout [ExecutorEffect]) {
+    mutating func suspendAddresses(into effects: inout [ExecutorEffect]) {
         effects.append(lease.isRetaining ? .suspendVirtualIPs : .dropAllVirtualIPs)
-        // An agent that has stalled has yet to hear of the claims that other nodes have made meanwhile.
-        let listens: Bool = configuration?.properties.lastNodeServes == true && now - end > CoreTimes.claimWait
-        let until: Instant? = listens ? now + CoreTimes.claimWait : nil
         for name in names where lease.isRetaining ? !outlastsLease(name) : isFrozen(name) || outlastsLease(name) {
-            cells[name]?.suspendAddress(until: until)
+            cells[name]?.suspendAddress()
         }
     }
 
@@ -55,7 +52,7 @@ extension NodeExecutor {
         addressRules = rules
         guard !lease.isHeld, !ended.isEmpty else { return }
         effects.append(.suspendVirtualIPs)
-        for name in ended { cells[name]?.suspendAddress(until: nil) }
+        for name in ended { cells[name]?.suspendAddress() }
         voidUnlessKept(into: &effects)
     }
 
@@ -134,10 +131,12 @@ extension NodeExecutor {
     /// Reactivates a suspended address once a sheet of the present lease names it.
     mutating func resume(_ cell: inout ResourceCell, _ pass: inout Pass, into effects: inout [ExecutorEffect]) {
         guard lease.isHeld, sheet != nil || faults.resumeWithoutSheet else { return }
-        if mayBeClaimedElsewhere(cell), isHeld(cell.resource.name) {
+        let name: ResourceName = cell.resource.name
+        if mayBeClaimedElsewhere(cell), isHeld(name) || claims.taken.contains(name) {
             // The leader adopts the other node's address once this one has stopped.
             return lease.limitRetention(to: pass.now + CoreTimes.resumeTimeout)
         }
+        if awaitsProbes(cell) { return }
         if let retry = cell.nextMonitorAt, !pass.isDue(retry) { return }
         run(.start, &cell, pass.now, into: &effects)
     }

@@ -18,6 +18,8 @@ public struct NodeExecutor: Sendable {
     public let session: SessionID
     /// When the next `tick` is due.
     public internal(set) var nextDeadline: Instant?
+    /// The virtual IPs that shall start or resume here once probes show no other holder.
+    public internal(set) var awaitedAddresses: Set<ResourceName> = []
     /// How many sheets were refused, for the operator.
     public var refusedSheets: Int { sheets.refused }
 
@@ -111,7 +113,9 @@ public struct NodeExecutor: Sendable {
         case .processExited(let resource, let start, let reason):
             changed = takeExit(of: resource, startedBy: start, reason: reason, now: now, into: &effects) || changed
         case .touched(let resource): changed = lookAgain(at: resource) || changed
-        case .claims(let new): changed = take(new, into: &effects)
+        case .claims(let new):
+            take(new, into: &effects)
+            changed = true
         case .addresses(let rules, let inUse):
             (addressesInUse, changed) = (inUse, true)
             take(rules, into: &effects)

@@ -57,7 +57,7 @@ struct ObstacleDamper: Sendable {
             return input.obstacles?[resource]?[holder.node] == nil ? nil : CoreTimes.obstacleSettleTime
         }
         // The lost peer may hold it on another branch.
-        return input.configuration.mayContinueAlone && input.nodes.values.contains(.unavailable(.lost))
+        return input.configuration.pair?.continuesAlone == true && input.nodes.values.contains(.unavailable(.lost))
             ? CoreTimes.reconnectTime : nil
     }
 }

@@ -23,6 +23,8 @@ public struct Operation: Hashable, Sendable {
     public var changed: Set<String> = []
     /// Whether a start reactivates a virtual IP that this node kept through a lapse of its lease or a restart of its agent.
     public var resumes: Bool = false
+    /// Whether it serves a claim, and not a leader's instruction.
+    public var isClaim: Bool = false
     /// How long requests in flight may delay the planned stop of a virtual IP; nil for no drain.
     ///
     /// Cancelling the operation ends the drain, not the stop.

@@ -95,7 +95,7 @@ extension RecoveryCore {
                 if !faults.forgetKillDelay { over = over + RecoveryLimits.withClockError(delay) - spent }
             }
             over = max(over, silentAt)
-            guard round.now < over else { return nil }
+            guard round.now < over else { return isTaken(resource) ? .stillAnswers : nil }
             round.wake(at: over)
             return .waitsForLease(node)
         case .fencing:

@@ -12,6 +12,11 @@ extension RecoveryCore {
         func isAcknowledged(_ assignment: Assignment) -> Bool {
             faults.changeRuleAtOnce || report(of: assignment.node)?.version ?? 0 >= state.version
         }
+        for (node, view) in zip(nodes.keys, nodes.values) where !view.isLost {
+            for name in view.report?.takenAddresses ?? [] where state.assignments[name]?.node == node {
+                round.conditions.append(.blocked(name, .stillAnswers))
+            }
+        }
         let recorded: [ResourceName] = state.fencedAddresses ?? []
         let former: [ResourceName] = recorded.filter {
             addressRules[$0] != .fence && state.assignments[$0].map(isAcknowledged) == false
@@ -36,6 +41,11 @@ extension RecoveryCore {
                 && !withdrawals.contains(name, assignment)
     }
 
+    /// Whether a node's probes show that a virtual IP is served by a host without an instruction from this leader.
+    func isTaken(_ name: ResourceName) -> Bool {
+        nodes.values.contains { !$0.isLost && $0.report?.takenAddresses?.contains(name) == true }
+    }
+
     /// How long after its lease a lost node may answer for a virtual IP; nil if only a fence ends that.
     func timeBeyondLease(of name: ResourceName, _ assignment: Assignment, _ state: ClusterState) -> Duration? {
         if state.fencedAddresses?.contains(name) == true {
@@ -47,6 +57,6 @@ extension RecoveryCore {
         let isSilent: Bool = nodes.values.contains {
             !$0.isLost && $0.report?.silentAddresses?[name] == assignment.epoch
         }
-        return isSilent ? .zero : CoreTimes.toleratedPause
+        return isSilent && !isTaken(name) ? .zero : CoreTimes.toleratedPause
     }
 }

@@ -296,10 +296,14 @@ extension RecoveryCore {
         _ state: ClusterState
     ) -> BlockReason? {
         let configuration: ClusterConfiguration = state.configuration
-        guard configuration.isLastNodePair, state.assignments[unit].map({ isAtHome($0, target) }) != true,
+        guard configuration.pair?.kind == .lastNode, state.assignments[unit].map({ isAtHome($0, target) }) != true,
             let peer: Node = configuration.voters.first(where: { !isHeard($0.id, state) && state.mayRun($0.id) }),
             let resource: Resource = configuration.resource(named: unit),
-            !resource.startsWithoutPeer(requiring: configuration.requirement(of: unit, in: graph))
+            configuration.awaitsFence(
+                resource,
+                requiring: configuration.requirement(of: unit, in: graph),
+                afterLossOf: peer.id
+            )
         else { return nil }
         return .needsFenceDevice(peer.id)
     }

@@ -67,7 +67,7 @@ extension RecoveryNotice {
             return false
         case .multipleActive, .waitsForFence, .needsFenceDevice, .needsConfirmation, .waitsForLease, .stopFailed,
             .probeFailed, .strays, .pausesAfterFailure, .leftAfterFailure, .leftRunning, .managedElsewhere, .mayBeKept,
-            .mayBeStale:
+            .mayBeStale, .stillAnswers:
             return true
         }
     }
@@ -87,6 +87,8 @@ public enum BlockReason: Hashable, Sendable {
     case mayBeKept(NodeID)
     /// The majority has continued without that node, which may have newer data.
     case mayBeStale(NodeID)
+    /// It is a virtual IP that another host serves.
+    case stillAnswers
     /// It is being stopped there first.
     case waitsForStop(NodeID)
     /// Its stop there waits for requests in flight.

@@ -21,8 +21,9 @@ struct ResourceCell: Sendable {
     var wasFound = false
     /// Whether the epoch it runs under is void: it is stopped whatever is ordered.
     var isVoid = false
-    /// Whether it is an address that is configured and silent.
+    /// Whether it is an address that is configured, and has no valid instruction.
     var isSuspended: Bool = false
+    var claim: Claim?
     /// Until when it waits for a sheet after it was found running.
     var adoptableUntil: Instant?
     /// Whether it is monitored at once, whatever its interval.
@@ -137,6 +138,7 @@ struct ResourceCell: Sendable {
         var isRequestedProbe: Bool = false
         /// Whether it is the monitor of a `RecoveryRecheck`.
         var isRecheck: Bool = false
+        var isClaim: Bool = false
     }
 
     /// Whether it may run under an epoch that is ordered and valid.
@@ -164,7 +166,7 @@ struct ResourceCell: Sendable {
     mutating func follow(_ configured: Resource, former: ClusterConfiguration?, isReplay: Bool, now: Instant) {
         if resource.kind == configured.kind {
             resource = configured
-        } else if resource.isAddress || isReplay, phase == .stopped, epoch == 0, operation == nil {
+        } else if resource.isAddress || isReplay, phase == .stopped, epoch == 0, operation == nil, claim == nil {
             // It was probed under a replayed definition, and an earlier agent may have started the present one.
             self = ResourceCell(resource: configured)
         } else if former?.resource(named: configured.name)?.kind != configured.kind {
@@ -183,9 +185,9 @@ struct ResourceCell: Sendable {
     }
 
     /// Notes that the kernel has silenced it, if it is a running virtual IP.
-    mutating func suspendAddress(until earliestResumption: Instant?) {
+    mutating func suspendAddress() {
         guard resource.isAddress, phase == .running else { return }
-        (isSuspended, nextMonitorAt) = (true, earliestResumption)
+        (isSuspended, nextMonitorAt) = (true, nil)
         // Its result is from before the suspension.
         operation?.isCancelled = true
     }

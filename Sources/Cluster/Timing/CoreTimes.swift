@@ -49,9 +49,7 @@ public enum CoreTimes {
     public static let resumeInterval: Duration = .milliseconds(20)
     /// How long those attempts go on before the address is restarted, and their interval if it is unmanaged.
     public static let resumeTimeout: Duration = .seconds(2)
-    /// How long a node listens for claims after a stall, before it resumes its virtual IPs.
-    public static let claimWait: Duration = .milliseconds(200)
-    /// How long a stop counts towards that limit; a slow one only waits, and must not hold up the rest.
+    /// How long a stop counts towards `ExecutorLimits.concurrentStops`; a slow one only waits, and must not hold up the rest.
     public static let stopSlotTime: Duration = .milliseconds(500)
     /// How long a crowd of planned stops yields to one that a virtual IP waits for, whose clients they would delay.
     public static let addressStopTime: Duration = .seconds(2)
@@ -145,8 +143,10 @@ public enum CoreTimes {
     /// How long a lost node that another voter hears is not powered off for that: enough for leadership to move to a node that
     /// reaches more voters, or to fail to, in every profile.
     public static let heardElsewherePatience: Duration = .seconds(7)
-    /// How long the kernel answers beyond the lease for an address with the rule `silence`.
+    /// How long beyond the lease the guard keeps an address with the rule `silence` answering.
     public static let toleratedPause: Duration = .milliseconds(3200)
+    /// How long such an address answers after a renewal by the guard, and so after the whole host has hung.
+    public static let overtimeRenewal: Duration = .milliseconds(440)
     /// The longest interval between evaluations of date rules, because the clock may have been set.
     public static let dateInterval: Duration = .seconds(60)
 

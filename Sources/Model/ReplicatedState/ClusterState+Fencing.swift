@@ -3,6 +3,19 @@ public import Primitives
 
 /// What the log says of nodes that are powered off.
 extension ClusterState {
+    /// Whether the loss of a node calls for a fence; in a pair from keepalived, only if a resource waits for one.
+    public func lossNeedsFence(of node: NodeID) -> Bool {
+        guard configuration.pair?.kind == .lastNode else { return configuration.properties.stonithEnabled }
+        return configuration.units.contains { unit in
+            assignments[unit.name]?.node == node
+                && configuration.awaitsFence(
+                    unit,
+                    requiring: unit.requires ?? unit.kind.defaultRequirement,
+                    afterLossOf: node
+                )
+        }
+    }
+
     /// How many earlier fences are remembered.
     public static let fencesKept = 50
 
@@ -63,7 +76,7 @@ extension ClusterState {
         }
         open(FenceRecord(confirming: incarnation, by: command), of: node)
         // The survivor of such a pair needs no confirmation for its quorum, so this one is about the data.
-        if protocolLevel >= Self.dataAwareLevel, configuration.isLastNodePair, isDataAwaited(from: node) {
+        if protocolLevel >= Self.dataAwareLevel, configuration.pair?.kind == .lastNode, isDataAwaited(from: node) {
             writeOff(node)
         }
         withdrawAll(from: node, upTo: incarnation)

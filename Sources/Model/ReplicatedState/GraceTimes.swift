@@ -36,7 +36,7 @@ public struct GraceTimes: Hashable, Sendable {
     ///
     /// Without `last-node-serves` there is none, because virtual IPs would wait too.
     public func branchGrace(in configuration: ClusterConfiguration) -> Duration {
-        configuration.properties.lastNodeServes == true && configuration.mayContinueAlone
+        configuration.properties.lastNodeServes == true && configuration.pair?.continuesAlone == true
             ? min(fence, Self.longestBranchGrace) : .zero
     }
 }

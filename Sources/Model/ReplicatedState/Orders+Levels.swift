@@ -1,8 +1,10 @@
 extension NodeReport {
     /// The report as it is sent in a session of that protocol level.
     public func limited(to level: UInt8) -> NodeReport {
-        guard level < 6 else { return self }
+        guard level < 7 else { return self }
         var report: NodeReport = self
+        report.takenAddresses = nil
+        guard level < 6 else { return report }
         report.silentAddresses = nil
         report.health?.takeover = nil
         report.health?.holds = nil

@@ -114,6 +114,8 @@ public struct NodeReport: Hashable, Codable, Sendable {
     public var health: HealthReport?
     /// The virtual IPs of unheard nodes that do not answer its probes, with their epochs; nil for none.
     public var silentAddresses: [ResourceName: Epoch]?
+    /// Those of them, and of its own, that another host serves; nil for none, and below protocol level 7.
+    public var takenAddresses: [ResourceName]?
 
     /// Whether no probe is unanswered.
     public var hasProbedAll: Bool { probed && probes?.pending.isEmpty != false }

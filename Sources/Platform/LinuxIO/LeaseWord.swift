@@ -37,7 +37,7 @@ public final class LeaseWord: Sendable {
         guard let address = haven_map_shared(number, size, writable ? 1 : 0) else {
             throw SystemError(call: "mmap", subject: path, code: haven_errno())
         }
-        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 5))
+        return LeaseWord(page: address.bindMemory(to: Atomic<Int64>.self, capacity: 6))
     }
 
     /// The end of the lease, or nil for none; only a process that mapped for writing may set it.
@@ -76,12 +76,20 @@ public final class LeaseWord: Sendable {
         set { page[3].store(newValue.nanoseconds, ordering: .releasing) }
     }
 
-    /// Until when claimed virtual IPs answer without a lease.
+    /// Until when virtual IPs answer by a lease or a claim.
     ///
     /// Only a process that mapped for writing may set it.
     public var claimsEnd: Instant {
         get { Instant(nanoseconds: page[4].load(ordering: .acquiring)) }
         set { page[4].store(newValue.nanoseconds, ordering: .releasing) }
+    }
+
+    /// Until when the guard keeps the virtual IPs answering that outlast a pause of the agent.
+    ///
+    /// Only a process that mapped for writing may set it.
+    public var overtimeEnd: Instant {
+        get { Instant(nanoseconds: page[5].load(ordering: .acquiring)) }
+        set { page[5].store(newValue.nanoseconds, ordering: .releasing) }
     }
 
     /// When connections to virtual IPs must end: the later of `end` and `retention`.

@@ -6,6 +6,7 @@ internal import Primitives
 internal import Processes
 public import ProgramLog
 internal import ReplicatedState
+internal import Timing
 
 /// Ends what a lease covered when the agent cannot: takes virtual IPs off the node and kills leased processes.
 ///
@@ -19,6 +20,7 @@ public struct NodeGuard: ~Copyable {
     private var route: RouteSocket
     /// Nil where the kernel has no nf_tables.
     private var filter: SilencedAddresses?
+    private var overtime: OvertimeTimer?
     private let lastResort: LastResort
     private var cache = GuardList.Cache()
     private var list: GuardList?
@@ -67,6 +69,7 @@ public struct NodeGuard: ~Copyable {
         self.word = word
         self.route = route
         filter = try? SilencedAddresses()
+        overtime = try? OvertimeTimer()
         listPath = list
         self.lastResort = lastResort
         self.session = session
@@ -98,6 +101,7 @@ public struct NodeGuard: ~Copyable {
             isDone = true
             return now
         }
+        prolongOvertime(now: now)
         if let end = leaseEnd(after: now) {
             leaselessSince = nil
             hasResorted = false
@@ -116,6 +120,15 @@ public struct NodeGuard: ~Copyable {
         if !left, watchdog == nil, now > policyDeadline(since), !list.agent.isRunning { isDone = true }
         let next: Instant = now + (left ? Self.shortInterval : Self.interval)
         return killAt > now ? min(next, killAt) : next
+    }
+
+    /// Covers a pause of the agent; when the whole host hangs, the timer ends and another node takes the addresses.
+    private func prolongOvertime(now: Instant) {
+        let renewal: Duration = CoreTimes.overtimeRenewal
+        // An earlier renewal would shorten the timer of a long lease.
+        guard now + renewal * 2 >= word.claimsEnd, now + renewal <= word.overtimeEnd else { return }
+        // A lost renewal can only end the timer early.
+        try? overtime?.prolong()
     }
 
     /// When `no-quorum-policy` applies; a long `fence-grace` postpones it.
@@ -163,7 +176,9 @@ public struct NodeGuard: ~Copyable {
             let held = try route.addresses().filter { addresses.contains($0.address) }
             let retained: Set<IPAddress> = held.isEmpty ? [] : retainedAddresses(now: now)
             // A routing daemon would keep announcing a silenced address on `lo`.
-            for address in held where address.isOnLoopback || !retained.contains(address.address) {
+            let answering: Set<IPAddress> =
+                held.contains(where: \.isOnLoopback) ? (try? overtime?.addresses()) ?? [] : []
+            for address in held where !(address.isOnLoopback ? answering : retained).contains(address.address) {
                 // The agent may have a lease again since the list was made.
                 guard leaseEnd(after: Clock.monotonic()) == nil, word.claimsEnd <= now else { return true }
                 if try route.remove(address) == .made { say(.warning, "removed \(address) from this node") }

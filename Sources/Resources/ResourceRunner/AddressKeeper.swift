@@ -14,6 +14,7 @@ internal import Timing
 public final class AddressKeeper: Sendable {
     private let kernel: KernelSide
     private let worker: Worker<Nudge>
+    private let overtime: Mutex<OvertimeTimer>
     /// The addresses that an earlier agent has left answering, which stay held.
     public let inherited: [IPAddress: AddressRule]
     /// All virtual IPs of that agent, by the tables that it has left.
@@ -41,7 +42,7 @@ public final class AddressKeeper: Sendable {
     ) throws(SystemError) {
         let kernel: KernelSide
         do throws(SystemError) {
-            let lease: AddressLease = try AddressLease(overtime: CoreTimes.toleratedPause)
+            let lease: AddressLease = try AddressLease(overtime: CoreTimes.overtimeRenewal)
             formerAddresses = lease.inherited
             let exempt: LeaseExemptions = lease.exempt
             inherited = exempt.all.reduce(into: [:]) { $0[$1] = exempt.untimed.contains($1) ? .fence : .silence }
@@ -52,6 +53,7 @@ public final class AddressKeeper: Sendable {
             throw error
         }
         self.kernel = kernel
+        overtime = Mutex(try OvertimeTimer())
         // One nudge stands for all that follow it until it is seen.
         worker = try Worker(name: "address-lease", limit: 1, isVital: true) { loop in
             if let realtimePriority { try? Scheduling.becomeRealtime(priority: realtimePriority) }
@@ -107,8 +109,12 @@ public final class AddressKeeper: Sendable {
     /// Whether this node may answer for the address now.
     func holds(_ address: IPAddress) -> Bool {
         let now = Clock.monotonic()
-        return kernel.change { $0.table?.answers(for: address, at: now) == true }
+        guard let table = kernel.change({ $0.table }), table.answers(for: address, at: now) else { return false }
+        return table.rule(of: address) != .silence || now < table.timerEnd ?? .zero || !hasOvertimeEnded
     }
+
+    /// Whether the kernel's timer for the rule `silence` has ended; one that cannot be read counts as ended.
+    public var hasOvertimeEnded: Bool { overtime.withLock { (try? $0.isRunning()) != true } }
 }
 
 extension AddressTable {

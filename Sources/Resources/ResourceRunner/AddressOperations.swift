@@ -210,8 +210,9 @@ final class AddressOperations {
             finish(outcome)
             return nil
         }
-        forget(name)
         let entry: HeldAddress = HeldAddress(virtual, on: binding.link)
+        entry.hasLostRoutes = operation.resumes && (kept == nil || held[name]?.hasLostRoutes == true)
+        forget(name)
         entry.hadOutage = binding.link.obstacle != nil
         entry.finishStart = finish
         entry.startTimer = loop.schedule(at: Clock.monotonic() + operation.timeout) { [weak self] in

@@ -49,8 +49,10 @@ final class AddressWatch {
             case .link(let link):
                 changedLinks.formUnion([link.index, link.master ?? link.index])
                 if link.obstacle != nil { operations.noteOutage(of: link.index) }
+                if !link.isUp { noteLostRoutes { $0.link.index == link.index } }
             case .linkGone(let link): operations.noteOutage(of: link.index)
-            case .address, .addressGone: break
+            case .address: break
+            case .addressGone(let gone): noteLostRoutes { $0.virtual.address == gone.address }
             case .overrun:
                 for index in operations.held.values.map(\.link.index) {
                     changedLinks.insert(index)
@@ -59,6 +61,10 @@ final class AddressWatch {
             }
         }
         evaluate(at: Clock.monotonic())
+    }
+
+    private func noteLostRoutes(where isAffected: (HeldAddress) -> Bool) {
+        for entry in operations.held.values where isAffected(entry) { entry.hasLostRoutes = true }
     }
 
     /// Schedules an evaluation, unless an earlier one is scheduled.
@@ -111,6 +117,7 @@ final class AddressWatch {
             }
             let hasChanged: Bool = !changedLinks.isDisjoint(with: snapshot.stack(under: binding.link.index))
             operations.keep(entry, at: binding, in: snapshot, announces: hasChanged)
+            if entry.finishStart == nil, exchange(&entry.hasLostRoutes, with: false) { report(.returned(name)) }
             if wasObstructed.contains(name) { report(.check(name)) }
         }
         changedLinks = []

@@ -13,6 +13,8 @@ final class HeldAddress {
     ///
     /// The kernel and network managers remove addresses then, which is no failure of the resource.
     var hadOutage: Bool = false
+    /// Whether it was removed, or its interface was set down, so that the kernel has dropped its routes.
+    var hasLostRoutes: Bool = false
     /// The next announcement, or the next check of an IPv6 address that is starting.
     var timer: EventLoop.Token?
     /// When the latest burst that a link event caused begins.

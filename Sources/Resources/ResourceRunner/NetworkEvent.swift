@@ -1,4 +1,5 @@
 public import Primitives
+public import Recovery
 
 /// What a runner reports about this node's network and its virtual IPs.
 public enum NetworkEvent: Hashable, Sendable {
@@ -14,8 +15,10 @@ public enum NetworkEvent: Hashable, Sendable {
     case portFaults([Endpoint: PortFault])
     /// Parts of this node's list of long-lived connections, for all peers.
     case connections([ConnectionBucket])
-    /// Whether another host answers for each virtual IP of `probeOwners` that the round has decided.
-    case probed([ResourceName: Bool], sentAt: Instant)
+    /// The answer to `probeOwners`.
+    case probed(ProbeRound)
+    /// A held virtual IP works again after the kernel has dropped the routes that depend on it.
+    case returned(ResourceName)
     /// A line for the log.
     case warning(String)
 }

@@ -3,6 +3,7 @@ internal import LinuxIO
 internal import Netlink
 internal import Primitives
 internal import ProbeEvidence
+internal import Recovery
 internal import Supervision
 
 /// Finds out, round by round, which virtual IPs another host answers for.
@@ -49,19 +50,22 @@ final class OwnerProbes {
 
     private func finish(_ rounds: [Round], sentAt: Instant) {
         (isWaiting, ends) = (false, [:])
-        var answers: [ResourceName: Bool] = [:]
+        var result: ProbeRound = ProbeRound(sentAt: sentAt)
         for round in rounds {
             let (verdicts, end): ([IPAddress: ProbeVerdict], Instant) = addresses.network.prober
                 .verdicts(on: Array(round.names.keys), for: .takeover, from: round.origin, since: round.since)
             ends[round.link] = end
+            let unproven: [IPAddress] = addresses.network.prober.unproven(Array(round.names.keys), from: round.origin)
+            result.unproven.formUnion(unproven.compactMap { round.names[$0] })
             for (address, name) in round.names {
-                answers[name] = verdicts[address]?.showsRival(isHeld: addresses.held[name] != nil)
+                let isHeld: Bool = addresses.held[name].map(addresses.isActive) == true
+                result.answers[name] = verdicts[address]?.showsRival(isHeld: isHeld)
             }
         }
-        for (name, entry) in addresses.held where answers[name] == true && entry.finishStart == nil {
+        for (name, entry) in addresses.held where result.answers[name] == true && entry.finishStart == nil {
             // One of the two yields. If this one stays, the neighbours must return to it.
             addresses.announce(entry, after: entry.virtual.announcements.map { $0 + AddressProber.answerTimeout * 3 })
         }
-        addresses.sink(.network(.probed(answers, sentAt: sentAt)))
+        addresses.sink(.network(.probed(result)))
     }
 }

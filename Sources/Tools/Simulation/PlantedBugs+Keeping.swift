@@ -18,14 +18,21 @@ extension PlantedBug {
             name: "a claim never yields",
             seeds: 5,
             mistake: .recovery { $0.neverYield = true },
-            world: .clusterStory(nodes: 3, fencing: false, claimantHangsAndMeetsQuorum),
+            world: .clusterStory(nodes: 3, fencing: false, claimantsMeet),
+            expected: ["S16"]
+        ),
+        PlantedBug(
+            name: "an instruction starts an address that answers",
+            seeds: 5,
+            mistake: .recovery { $0.startBesideHolder = true },
+            world: .clusterStory(nodes: 2, fencing: false, claimantPauses),
             expected: ["S16"]
         ),
         PlantedBug(
             name: "a claim never expires",
             seeds: 5,
             mistake: .recovery { $0.claimForever = true },
-            world: .clusterStory(nodes: 3, fencing: false, claimantHangsAndMeetsQuorum),
+            world: .clusterStory(nodes: 3, fencing: false, claimantPauses),
             expected: ["S16"]
         ),
         PlantedBug(
@@ -46,18 +53,24 @@ extension PlantedBug {
         try simulator.run(for: .seconds(3))
     }
 
-    private static func claimantHangsAndMeetsQuorum(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
-        try simulator.run(for: .seconds(4))
+    /// Returns the node that answers after all nodes have lost their heartbeats.
+    private static func isolateAll(_ simulator: inout ClusterSimulator) throws(SimulationFailure) -> [NodeID] {
+        try simulator.run(for: .seconds(6))
         simulator.configure { $0.properties.lastNodeServes = true }
         try simulator.run(for: .seconds(2))
         simulator.partition(simulator.voters.map { [$0] })
-        try simulator.run(for: .seconds(5))
-        for node in simulator.answering(for: "vip") { simulator.pause(node, for: .seconds(8)) }
+        try simulator.run(for: .seconds(8))
+        return simulator.answering(for: "vip")
+    }
+
+    private static func claimantsMeet(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        for node in try isolateAll(&simulator) { simulator.impair(node, by: .uplink, for: .seconds(5)) }
         try simulator.run(for: .seconds(10))
-        let owners: [NodeID] = simulator.answering(for: "vip")
-        simulator.heal()
-        simulator.partition([owners, simulator.voters.filter { !owners.contains($0) }])
-        try simulator.run(for: .seconds(12))
+    }
+
+    private static func claimantPauses(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {
+        for node in try isolateAll(&simulator) { simulator.pause(node, for: .seconds(8)) }
+        try simulator.run(for: .seconds(15))
     }
 
     private static func othersLeaveAndBootUnheard(_ simulator: inout ClusterSimulator) throws(SimulationFailure) {

@@ -38,7 +38,7 @@ struct ArbiterStatusTests {
             configuration.nodes[0].role = .satellite
             configuration.nodes.append(third)
         }
-        #expect(own.state.configuration.isPairWithoutFencing && own.arbitersToAsk.isEmpty)
+        #expect(own.state.configuration.pair?.kind == .unfenced && own.arbitersToAsk.isEmpty)
     }
 
     @Test

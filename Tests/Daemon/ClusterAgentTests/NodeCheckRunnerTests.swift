@@ -167,6 +167,22 @@ struct NodeCheckRunnerTests {
         #expect(commands == (runs ? [["up"]] : []))
     }
 
+    @Test(arguments: [("VIP", NotifyState.master, [["up"]]), ("Other", .master, []), ("VIP", .backup, [])])
+    mutating func `A master repeats its commands once when its address returns`(
+        address: String,
+        state: NotifyState,
+        expected: [[String]]
+    ) throws {
+        let virtual = VirtualIP(address: try #require(IPAddress("10.0.0.30")), prefixLength: 24)
+        cluster.resources = [Resource(name: "VIP", kind: .virtualIP(virtual))]
+        let script = try NotifyScript(name: "VI", resources: ["VIP"]).applying(["master=up", "backup=down"])
+        var tracker = NotifyTracker(script, in: cluster, node: NodeID(1), former: nil)
+        _ = tracker.advance(resources: ["VIP": state], results: [:], hasLeft: false)
+        tracker.addressReturned(address)
+        let runs = (0..<2).map { _ in tracker.advance(resources: ["VIP": state], results: [:], hasLeft: false) }
+        #expect(runs == [expected, []])
+    }
+
     @Test
     func `A resource that is added to a master counts once it has started`() throws {
         func tracker(_ names: [ResourceName], after former: NotifyTracker?) throws -> NotifyTracker {

@@ -73,7 +73,7 @@ struct ArbiterPropertyTests {
         var configuration = try exampleConfiguration().applying(.setProperty(.arbiter(addresses("192.0.2.1"))))
         #expect(configuration.arbiterIdleness?.hasPrefix("stonith-enabled=true") == true)
         configuration.properties.stonithEnabled = false
-        #expect(configuration.isPairWithoutFencing && configuration.arbiterIdleness == nil)
+        #expect(configuration.pair?.kind == .unfenced && configuration.arbiterIdleness == nil)
         configuration.nodes[1].role = .satellite
         #expect(configuration.arbiterIdleness?.hasPrefix("1 node votes, and only in a two") == true)
         configuration.nodes[1].role = .witness

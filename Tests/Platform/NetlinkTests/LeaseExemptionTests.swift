@@ -39,8 +39,37 @@ struct LeaseExemptionTests {
             #expect(try lease.write(virtual: addresses, held: addresses, until: LeaseTests.inTenSeconds()))
             try waitUntil("the overtime has ended") { try !LeaseTests.nft("list ruleset").contains("expires") }
             try LeaseTests.expect(false, addresses, by: neighbour, "after the overtime")
-            let inherited = try AddressLease().exempt
-            #expect(inherited == LeaseExemptions())
+            var timer = try OvertimeTimer()
+            try timer.prolong()
+            try LeaseTests.expect(false, addresses, by: neighbour, "after a late renewal by the guard")
+            let (isRunning, inherited) = (try timer.isRunning(), try AddressLease().exempt)
+            #expect(!isRunning && inherited == LeaseExemptions())
+        }
+    }
+
+    @Test
+    func `The guard prolongs the overtime, but not the lease`() async throws {
+        try await LeaseTests.run { addresses, _ in
+            var lease = try AddressLease(overtime: .seconds(50))
+            lease.exempt.extended = addresses
+            try lease.write(virtual: addresses, held: addresses, until: LeaseTests.inTenSeconds())
+            func isFresh() throws -> Bool {
+                try ["inet", "arp"].allSatisfy {
+                    try LeaseTests.nft("list set \($0) haven overtime").contains(/expires (49|50)s/)
+                }
+            }
+            try waitUntil("the lease has ended") {
+                try !LeaseTests.nft("list set inet haven lease").contains("elements")
+            }
+            #expect(try !isFresh())
+            var timer = try OvertimeTimer()
+            try waitUntil("the timer is prolonged") {
+                try OvertimeTimer().prolong()
+                return try isFresh()
+            }
+            let answering = try timer.addresses()
+            #expect(answering == addresses)
+            #expect(try !LeaseTests.nft("list set inet haven lease").contains("elements"))
         }
     }
 

@@ -18,6 +18,7 @@ extension IntegrationTests {
             try cluster.haven("ctl1", "lb", "listener", "create", "page", "bind=\(Self.address):80", "service=metrics")
             try waitUntilServed(cluster)
             let first = try #require(cluster.owners(of: Self.address).first)
+            try restoresRoute(on: first, cluster)
             let last = first == "ctl1" ? "ctl2" : "ctl1"
 
             try cluster.lab.power(.off, first)
@@ -46,6 +47,18 @@ extension IntegrationTests {
                 $0.quorum.isQuorate && $0.quorum.claimed == nil && $0.place(of: "VirtualIP") != nil
             }
             try cluster.wait("one owner is left") { try cluster.owners(of: Self.address).count == 1 }
+        }
+
+        private func restoresRoute(on holder: String, _ cluster: TestCluster) throws {
+            let route = "198.51.100.0/24 dev eth0 src \(Self.address)"
+            let master = "master=/usr/bin/env ip route replace \(route)"
+            try cluster.haven(holder, "resource", "notify", "create", "route", "resources=VirtualIP", master)
+            for fault in ["true", "ip addr del \(Self.address)/24 dev eth0"] {
+                try cluster.shell(holder, fault)
+                try cluster.wait("the route is there after: \(fault)") {
+                    try cluster.shell(holder, "ip route").contains("198.51.100.0/24")
+                }
+            }
         }
 
         private func waitUntilServed(_ cluster: TestCluster) throws {

@@ -227,7 +227,7 @@ struct AddressWatchTests {
             let isReported = try await eventually {
                 stand.runner.probeOwners(of: [vip])
                 return stand.history.dropFirst(earlier).contains {
-                    if case .network(.probed(["vip": isServed], _)) = $0 { true } else { false }
+                    if case .network(.probed(let round)) = $0 { round.answers == ["vip": isServed] } else { false }
                 }
             }
             #expect(isReported)

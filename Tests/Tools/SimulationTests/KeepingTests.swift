@@ -83,7 +83,7 @@ struct KeepingTests {
     }
 
     @Test
-    func `Isolated nodes have one owner, which is replaced when it hangs and yields to a quorum`() throws {
+    func `Isolated nodes have one owner, which is replaced when its agent stalls and which a quorum spares`() throws {
         var site = try Site.unfenced(nodes: 3, lastNode: true)
         site.isolateAll()
         try site.run(1)
@@ -93,9 +93,11 @@ struct KeepingTests {
         #expect(try site.serves(on: site.others[0], for: 5))
         site.cluster.heal()
         site.cluster.partition([[site.others[0]], [site.holder, site.others[1]]])
-        try site.run(9)
+        #expect(try site.serves(on: site.others[0], for: 20))
+        site.cluster.killAgent(site.others[0])
+        try site.run(5)
         let owner = try #require(site.cluster.state.assignments["vip"]?.node)
-        #expect(try site.serves(on: owner, for: 5) && owner != site.others[0])
+        #expect(try site.serves(on: owner, for: 5))
     }
 
     @Test(arguments: [true, false])
@@ -110,9 +112,9 @@ struct KeepingTests {
         )
         (facts.isLearner, facts.isInOvertime) = (true, lingers)
         var (claims, effects) = (AddressClaims(), [NodeEffect]())
-        _ = claims.review(facts, now: .zero + .seconds(1), into: &effects)
+        claims.review(facts, now: .zero + .seconds(1), into: &effects)
         #expect(effects.contains { if case .probeAddresses = $0 { true } else { false } } == lingers)
-        #expect(claims.published.addresses.isEmpty)
+        #expect(claims.advice.addresses.isEmpty)
     }
 
     @Test

@@ -90,7 +90,7 @@ struct NodeRaceTests {
         let index = try #require(scenario.cluster.index(of: scenario.follower))
         scenario.cluster.configure { ($0.nodes[index].role, $0.properties.arbiter) = (.satellite, [arbiter]) }
         try scenario.cluster.run(for: .seconds(2)) {
-            $0.hosts[index].agent?.core.state.configuration.isPairWithoutFencing == true
+            $0.hosts[index].agent?.core.state.configuration.pair?.kind == .unfenced
         }
         let core = try scenario.core(of: scenario.follower).core
         #expect(core.state.configuration.nodes[index].role == .satellite && core.arbitersToAsk == [arbiter])

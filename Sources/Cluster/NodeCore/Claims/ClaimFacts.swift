@@ -23,9 +23,21 @@ struct ClaimFacts {
     var isVetoed: Bool = false
     /// Whether an address is in overtime by the rule `silence`.
     var isInOvertime: Bool = false
-    /// The addresses that answer by a claim.
-    var claimed: Set<IPAddress> = []
+    /// Whether the configuration has addresses that are served without a quorum.
+    var usesClaims: Bool = true
+    /// Whether it hears a majority of the configured voters, on its own branch.
+    var hasFullQuorum: Bool = false
+    /// Whether a node that could serve addresses is unheard, on another branch, or without a lease.
+    var hasDetachedNode: Bool = false
+    /// The claimed addresses that the kernel has silenced.
+    var lapsed: Set<ResourceName> = []
+    /// The addresses with the rule `silence` that run here by an instruction.
+    var instructed: Set<ResourceName> = []
     /// The addresses with the rule `silence` whose holder is not heard, with their epochs.
     var unattended: [ResourceName: Epoch] = [:]
     var faults: NodeFaults = NodeFaults()
+
+    /// The nodes that run resources, in the order in which they take turns.
+    var members: [NodeID] { state.configuration.nodes.filter(\.role.runsResources).map(\.id).sorted() }
+    var rank: Int { members.firstIndex(of: node) ?? 0 }
 }

@@ -4,7 +4,7 @@ import Primitives
 import Recovery
 import ReplicatedState
 
-/// Which virtual IPs `last-node-serves` allows on a node, by placing the stored configuration on it alone.
+/// Which virtual IPs a node may serve without a quorum, by placing the stored configuration on it alone.
 struct ClaimPolicy: Sendable {
     /// A virtual IP that may be here.
     struct Candidate: Sendable {
@@ -12,6 +12,8 @@ struct ClaimPolicy: Sendable {
         /// What must run here with it: other resources, and the addresses that it follows.
         let needs: Set<ResourceName>
         let isManaged: Bool
+        /// Whether it is meant for all nodes, and so needs no probes.
+        let isShared: Bool
     }
 
     /// Each after the addresses that it follows.
@@ -45,7 +47,9 @@ struct ClaimPolicy: Sendable {
         let plan: PlacementPlan? =
             isInSafeMode ? nil : PlacementPlan(for: new, graph, StartSequence(configuration))
         func isPlaced(_ unit: ResourceName) -> Bool { plan.map { $0.node(of: unit) == own } ?? here.contains(unit) }
-        let addresses: Set<ResourceName> = Set(configuration.resources.filter(\.isAddress).map(\.name))
+        let shared: [ResourceName] = configuration.sharedAddresses(graph).map { configuration.unit(of: $0, on: own) }
+        let single: [Resource] = configuration.properties.lastNodeServes == true ? configuration.resources : []
+        let addresses: Set<ResourceName> = Set(single.filter(\.isAddress).map(\.name) + shared)
         let ties: AddressTies = AddressTies(configuration, graph, on: own, here: here)
         candidates = graph.namesInOrder.compactMap { name in
             guard addresses.contains(name), isPlaced(name),
@@ -54,7 +58,8 @@ struct ClaimPolicy: Sendable {
             return Candidate(
                 name: name,
                 needs: tied.subtracting(addresses).filter(isPlaced).union(ties.primaries(of: name)),
-                isManaged: configuration.isManaged(name, on: own)
+                isManaged: configuration.isManaged(name, on: own),
+                isShared: shared.contains(name)
             )
         }
     }

@@ -11,21 +11,28 @@ struct NetworkEvidence: Sendable {
     private static let silentProbes: Int = 3
     /// Each node waits so many further probes for the one before it.
     private static let probesPerRank: Int = 2
+    /// After so many undecided rounds an address counts as one that cannot be probed.
+    private static let mostUndecided: Int = 5
 
     /// The addresses that another host answered for in the last probe.
     private(set) var answered: Set<ResourceName> = []
     /// The addresses whose last decided probe was answered; without ICMP most rounds decide nothing.
     private var answeredOnce: Set<ResourceName> = []
-    /// Those that have just been answered again, which ends a claim; a lingering address yields after one answer.
+    /// Those that have just been answered again, which ends a claim; an address in overtime yields after one answer.
     private var answeredTwice: Set<ResourceName> = []
+    /// The addresses whose last decided probe showed a holder that is no proxy.
+    private var proven: Set<ResourceName> = []
+    /// The rounds in a row that have not decided each probed address.
+    private var undecided: [ResourceName: Int] = [:]
     private var policy: ClaimPolicy = ClaimPolicy()
-    /// The unanswered probes in a row, which stop at `silentProbes` while no address may be taken.
+    /// The unanswered probes in a row, which stop at `silentProbes` while this node waits for a quorum.
     private var silence: [ResourceName: Int] = [:]
     /// The addresses that have had another owner since the quorum was lost.
     private var contested: Set<ResourceName> = []
     /// Until when the addresses whose interface had no carrier are not taken.
     private var settledAt: [ResourceName: Instant] = [:]
     private var mayTake: Bool = false
+    private var hasQuorum: Bool = false
     /// The addresses that were on this node at the last choice.
     private var held: Set<ResourceName> = []
     private var resultAt: Instant = .zero
@@ -38,25 +45,52 @@ struct NetworkEvidence: Sendable {
     }
 
     /// Whether enough recent probes have gone unanswered for the address to move.
-    func isSilent(_ name: ResourceName, now: Instant) -> Bool {
-        now < resultAt + CoreTimes.probeLifetime && silence[name] ?? 0 >= Self.silentProbes
+    func isSilent(_ name: ResourceName, now: Instant) -> Bool { silence(of: name, now: now) >= Self.silentProbes }
+
+    func isAnsweredTwice(_ name: ResourceName) -> Bool { answeredTwice.contains(name) }
+
+    /// The addresses that another host is known to serve.
+    func served(now: Instant) -> Set<ResourceName> { isCurrent(at: now) ? proven : [] }
+
+    /// Whether this node may follow an instruction to start an address; after a collision the nodes take turns.
+    func isVacant(_ name: ResourceName, _ facts: ClaimFacts, now: Instant) -> Bool {
+        if facts.faults.startBesideHolder { return true }
+        guard isCurrent(at: now), !proven.contains(name) else { return false }
+        let needed: Int = contested.contains(name) ? Self.silentProbes + facts.rank * Self.probesPerRank : 1
+        return silence(of: name, now: now) >= needed || answered.contains(name)
+            || undecided[name] ?? 0 >= Self.mostUndecided
     }
 
-    /// Takes whether another host answered for each address; one that could not be probed is missing.
-    mutating func take(_ answers: [ResourceName: Bool], sentAt: Instant, now: Instant) {
+    /// Records that this node has yielded addresses for which it has an instruction.
+    mutating func contest(_ names: Set<ResourceName>) { contested.formUnion(names) }
+
+    mutating func take(_ round: ProbeRound, now: Instant) {
         // The answers may have waited through a stall of the agent.
-        guard now < sentAt + CoreTimes.probeLifetime else { return }
-        let before: [ResourceName: Int] = now < resultAt + CoreTimes.probeLifetime ? silence : [:]
+        guard now < round.sentAt + CoreTimes.probeLifetime else { return }
+        let answers: [ResourceName: Bool] = round.answers
+        let before: [ResourceName: Int] = isCurrent(at: now) ? silence : [:]
+        for (name, count) in undecided {
+            undecided[name] = answers[name] == nil ? (isCurrent(at: now) ? count : 0) + 1 : 0
+        }
+        proven = proven.subtracting(answers.keys).union(Set(answers.filter(\.value).keys).subtracting(round.unproven))
         answeredTwice = answeredOnce.filter { answers[$0] == true }
         answeredOnce = answeredOnce.subtracting(answers.keys).union(answers.filter(\.value).keys)
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
         if !answered.isEmpty { answeredAt = now }
         if mayTake || !answered.isDisjoint(with: held) { contested.formUnion(answered) }
         for (name, isAnswered) in answers where !isAnswered {
-            let limit: Int = now < settledAt[name] ?? now ? 1 : mayTake ? .max : Self.silentProbes
-            silence[name] = min(before[name, default: 0] + 1, limit)
+            silence[name] = min(before[name, default: 0] + 1, mostSilentProbes(of: name, now: now))
         }
     }
+
+    private func mostSilentProbes(of name: ResourceName, now: Instant) -> Int {
+        if let settled: Instant = settledAt[name], now < settled { return 1 }
+        return mayTake || hasQuorum ? .max : Self.silentProbes
+    }
+
+    private func isCurrent(at now: Instant) -> Bool { now < resultAt + CoreTimes.probeLifetime }
+
+    private func silence(of name: ResourceName, now: Instant) -> Int { isCurrent(at: now) ? silence[name] ?? 0 : 0 }
 
     /// Sends the next probe if it is due, and returns when the one after it is.
     mutating func probe(
@@ -66,27 +100,28 @@ struct NetworkEvidence: Sendable {
     ) -> Instant {
         guard now >= nextProbe else { return nextProbe }
         nextProbe = now + CoreTimes.probeInterval
-        effects.append(.probeAddresses(configuration.resources.filter { $0.isAddress && $0.enabled }))
+        let probed: [Resource] = configuration.resources.filter { $0.isClaimable && $0.enabled }
+        undecided = probed.reduce(into: [:]) { $0[$1.name] = undecided[$1.name] ?? 0 }
+        effects.append(.probeAddresses(probed))
         return nextProbe
     }
 
-    /// The addresses to serve, given those that are claimed already; new ones only while `outage` is set.
-    mutating func choose(
-        _ facts: ClaimFacts,
-        claimed: Set<ResourceName>,
-        outage: AddressClaims.Outage?,
-        now: Instant
-    ) -> Set<ResourceName> {
-        let members: [NodeID] = facts.state.configuration.nodes.filter(\.role.runsResources).map(\.id).sorted()
-        let local: LocalPresence = facts.local
+    /// The addresses to claim; new ones only while `outage` is set.
+    mutating func choose(_ facts: ClaimFacts, outage: AddressClaims.Outage?, now: Instant) -> Set<ResourceName> {
+        let (local, members): (LocalPresence, [NodeID]) = (facts.local, facts.members)
+        let claimed: Set<ResourceName> = Set(local.claimed.keys)
         held = local.suspended.union(claimed)
+        // Turns begin with the outage.
+        if exchange(&hasQuorum, with: outage == nil), outage != nil {
+            silence = silence.mapValues { min($0, Self.silentProbes) }
+        }
         for name in facts.circumstances.obstacles.keys where facts.state.assignments[name]?.node != facts.node {
             settledAt[name] = now + CoreTimes.reconnectTime
         }
         mayTake =
             outage.map { !facts.hearsMajority && !$0.isSinceStart || now >= $0.since + CoreTimes.quorumWait } ?? false
         guard outage != nil || !claimed.isEmpty, !facts.isVetoed,
-            let rank: Int = members.firstIndex(of: facts.node),
+            members.contains(facts.node),
             mayTake || !claimed.isEmpty || !local.suspended.isEmpty
         else { return [] }
         policy.update(
@@ -106,23 +141,27 @@ struct NetworkEvidence: Sendable {
             guard fitness.veto(isHolder: isHere) == nil,
                 candidate.needs.allSatisfy({ chosen.contains($0) || local.active.contains($0) })
             else { continue }
-            let silent: Int = now < resultAt + CoreTimes.probeLifetime && outage != nil ? silence[name] ?? 0 : 0
+            let mayStart: Bool =
+                mayTake && candidate.isManaged && (local.absent.contains(name) || local.suspended.contains(name))
+            let silent: Int = outage == nil ? 0 : silence(of: name, now: now)
             // Every fully fit node has its turn first.
-            let turn: Int = turn(for: name, rank: rank, facts, outage) + (fitness.isImpaired ? members.count : 0)
-            let isFree: Bool = local.absent.contains(name) || local.suspended.contains(name)
-            let takes: Bool =
-                mayTake && isFree && candidate.isManaged && silent >= Self.silentProbes + turn * Self.probesPerRank
-            if claimed.contains(name) && now < resultAt + CoreTimes.longestBlindness || isHere && silent > 0 || takes {
-                chosen.insert(name)
-            }
+            let turn: Int = turn(for: name, facts, outage) + (fitness.isImpaired ? members.count : 0)
+            let isChosen: Bool =
+                if candidate.isShared {
+                    claimed.contains(name) || isHere && outage != nil || mayStart
+                } else {
+                    claimed.contains(name) && now < resultAt + CoreTimes.longestBlindness || isHere && silent > 0
+                        || mayStart && silent >= Self.silentProbes + turn * Self.probesPerRank
+                }
+            if isChosen { chosen.insert(name) }
         }
         return chosen
     }
 
     /// The assigned node would have kept the address, so it gets no turn unless that has failed before.
-    private func turn(for name: ResourceName, rank: Int, _ facts: ClaimFacts, _ outage: AddressClaims.Outage?) -> Int {
+    private func turn(for name: ResourceName, _ facts: ClaimFacts, _ outage: AddressClaims.Outage?) -> Int {
         let isFirstLoss: Bool = outage?.isSinceStart == false && !contested.contains(name)
         let followsOwner: Bool = facts.state.assignments[name].map { $0.node < facts.node } ?? false
-        return isFirstLoss && followsOwner ? max(0, rank - 1) : rank
+        return isFirstLoss && followsOwner ? max(0, facts.rank - 1) : facts.rank
     }
 }

@@ -12,7 +12,7 @@ struct CircumstanceTracker: Sendable {
         case health(HealthReport)
         case managers([ResourceName: String])
         case drained(through: UInt64)
-        case silentAddresses([ResourceName: Epoch])
+        case probes(silent: [ResourceName: Epoch], taken: [ResourceName])
     }
 
     private(set) var reported: NodeCircumstances = NodeCircumstances()
@@ -35,7 +35,7 @@ struct CircumstanceTracker: Sendable {
         case .drained(let drain): current.drainedThrough = drain
         case .managers(let managers): current.managers = managers
         case .health(let health): current.health = health
-        case .silentAddresses(let silent): current.silentAddresses = silent
+        case .probes(let silent, let taken): (current.silentAddresses, current.takenAddresses) = (silent, taken)
         case nil: break
         }
         current.clusterLevel = clusterLevel

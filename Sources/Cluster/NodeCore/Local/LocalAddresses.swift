@@ -40,6 +40,7 @@ struct LocalAddresses: Sendable {
     mutating func start(_ state: ClusterState, inheriting inherited: InheritedAddresses, now: Instant) {
         if isEnforced { derived = AddressRules(state) }
         probed = derived.names(with: .silence)
+        rules.shared = derived.shared
         table.rules = derived.byAddress(in: state).filter { $0.value == .silence }.merging(inherited.answering) { $1 }
         table.overtimeEnd = now + CoreTimes.toleratedPause
         for address in inherited.managed { table.states[address] = .silent }
@@ -92,7 +93,7 @@ struct LocalAddresses: Sendable {
         case .start:
             stops[address] = nil
             if table.states[address] == nil { table.states[address] = .absent }
-            apply(.started(operation.id >= Claims.firstOperation ? .claim : .instruction), to: [address])
+            apply(.started(operation.isClaim ? .claim : .instruction), to: [address])
         case .stop where operation.leavesRunning: apply(isAssignedElsewhere ? .withdrawn : .abandoned, to: [address])
         case .stop, .kill:
             stops[address] = operation.id
@@ -130,6 +131,11 @@ struct LocalAddresses: Sendable {
     }
 
     mutating func endRetention() { apply(.retentionEnded, to: table.states.keys) }
+
+    /// The kernel's timer of the rule `silence` has ended early.
+    mutating func endOvertime(now: Instant) { table.overtimeEnd = min(table.overtimeEnd, now) }
+
+    mutating func withdraw(_ addresses: [IPAddress]) { apply(.withdrawn, to: addresses) }
 
     /// Ends the overtime of addresses that another node may have by now.
     mutating func contest(_ addresses: [IPAddress]) { apply(.contested, to: addresses) }
@@ -179,8 +185,9 @@ extension AddressState {
 extension AddressRules {
     fileprivate func byAddress(in state: ClusterState) -> [IPAddress: AddressRule] {
         var result: [IPAddress: AddressRule] = [:]
-        for resource in state.configuration.resources where self[resource.name] != .lease {
-            if let address: IPAddress = resource.virtualAddress { result[address] = self[resource.name] }
+        for resource in state.configuration.resources {
+            let rule: AddressRule = shared.contains(resource.name) ? .silence : self[resource.name]
+            if rule != .lease, let address: IPAddress = resource.virtualAddress { result[address] = rule }
         }
         return result
     }

@@ -19,7 +19,7 @@ extension NodeCore {
     /// Whether this is one of two voters, and the other could take over.
     private var isPeerFit: Bool {
         let voters: [NodeID] = consensus.voters
-        return voters.count == 2 && voters.contains(id) && UnfencedUnits.on(id, in: state).isEmpty
+        return voters.count == 2 && voters.contains(id) && UnfencedUnits.on(id, in: state, rules: addressRules).isEmpty
             && voters.contains {
                 consensus.peer($0)?.wantsLease == true && isHeard($0) && state.acceptsResources($0)
             }

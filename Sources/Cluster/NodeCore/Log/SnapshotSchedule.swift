@@ -10,14 +10,16 @@ struct SnapshotSchedule: Sendable {
     struct KnownResources: Sendable {
         fileprivate let configured: [Resource]
         fileprivate let ledger: ProbeLedger?
-        /// With `last-node-serves`, a node that boots alone serves from its snapshot.
+        /// A node that boots alone claims addresses by its snapshot.
         fileprivate let served: ClusterState?
         /// A cold start fences and reads BMCs by the snapshot.
         fileprivate let fencing: ClusterState?
 
         init(_ state: ClusterState) {
             (configured, ledger) = (state.configuration.resources, state.probes)
-            served = state.configuration.properties.lastNodeServes == true ? state : nil
+            let configuration: ClusterConfiguration = state.configuration
+            served =
+                configuration.properties.lastNodeServes == true || !configuration.clonedAddresses.isEmpty ? state : nil
             fencing = state.holdsBackAfterBoot ? state : nil
         }
     }

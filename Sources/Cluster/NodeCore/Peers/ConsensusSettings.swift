@@ -65,19 +65,19 @@ struct ConsensusSettings: Sendable {
     /// The voting rules that follow from the applied state.
     func quorum(for state: ClusterState, contacts: NodeSet, arbiters: [IPAddress]) -> QuorumSettings {
         // One of two nodes without fencing continues alone or not at all: it must not keep leases as a half.
-        let isPairWithoutFencing: Bool = state.configuration.isPairWithoutFencing
+        let isUnfencedPair: Bool = state.configuration.pair?.kind == .unfenced
         var settings: QuorumSettings = QuorumSettings(
             members: NodeSet(state.configuration.nodes.map(\.id)).union(contacts),
             eligible: NodeSet(state.configuration.voters.map(\.id)),
             // A device that must not be used proves nothing.
             fenceable: state.configuration.properties.stonithEnabled ? fenceable : NodeSet(),
-            holdsByHalf: !isPairWithoutFencing
+            holdsByHalf: !isUnfencedPair
         )
         settings.keepsVoters = state.stopped != nil
-        settings.actsAlone = isPairWithoutFencing && state.stopped == nil
+        settings.actsAlone = isUnfencedPair && state.stopped == nil
         settings.arbiters = arbiters
         settings.yields = yields
-        settings.serves = state.configuration.ranksBranchesByService ? service.serves && !yields : nil
+        settings.serves = state.configuration.pair?.ranksBranchesByService == true ? service.serves && !yields : nil
         settings.primary = service.primary
         settings.branchGrace = state.graceTimes.branchGrace(in: state.configuration)
         return settings

@@ -9,12 +9,14 @@ import Timing
 extension NodeCore {
     /// Acts on the timers that have run out during a stall, before anything can renew them.
     mutating func reviewStall(now: Instant, into effects: inout [NodeEffect]) {
-        // With `last-node-serves`, a peer needs no quorum to take an address.
-        if executor.hasLapsed(at: now), state.configuration.properties.lastNodeServes != true || addresses.areAllFenced,
-            let end: Instant = consensus.bridgeStall(now: now)
-        {
-            executor.bridgeStall(until: end, now: now)
-            leaseChanged(end, now: now, into: &effects)
+        if executor.hasLapsed(at: now) {
+            // With `last-node-serves`, a peer needs no quorum to take an address.
+            if state.configuration.properties.lastNodeServes == true, !addresses.areAllFenced {
+                execute(.tick, now: now, into: &effects)
+            } else if let end: Instant = consensus.bridgeStall(now: now) {
+                executor.bridgeStall(until: end, now: now)
+                leaseChanged(end, now: now, into: &effects)
+            }
         }
         addresses.expire(now: now)
     }
@@ -30,29 +32,51 @@ extension NodeCore {
     }
 
     mutating func reviewClaims(now: Instant, into effects: inout [NodeEffect]) {
-        guard claims.deadline.map({ $0 <= now }) ?? needsClaims else { return }
-        let (peer, facts): (AddressClaims.PeerEvidence, ClaimFacts) = (claims.peer, claimFacts(now: now))
-        var decided: [NodeEffect] = []
-        let inputs: [ExecutorInput] = claims.review(facts, now: now, into: &decided)
-        if !facts.hasLease, !facts.local.holdsLease, !claimedAddresses.isEmpty || facts.isInOvertime {
+        guard executor.awaitedAddresses != claims.awaited || claims.deadline.map({ $0 <= now }) ?? needsClaims else {
+            return
+        }
+        let (before, facts): (AddressClaims, ClaimFacts) = (claims, claimFacts(now: now))
+        claims.review(facts, now: now, into: &effects)
+        let advice: Claims = claims.advice
+        if !facts.hasLease, !facts.local.holdsLease, !advice.addresses.isEmpty || facts.isInOvertime {
             let end: Instant = now + CoreTimes.claimLifetime * (faults.claimForever ? 1000 : 1)
-            if !claimedAddresses.isEmpty { addresses.retain(until: end + state.graceTimes.noQuorumTimeout) }
+            if !advice.addresses.isEmpty { addresses.retain(until: end + state.graceTimes.noQuorumTimeout) }
             addresses.renew(until: end)
         }
-        for effect in decided {
-            if case .run(let operation) = effect { run(operation, into: &effects) } else { effects.append(effect) }
-        }
-        let lost: Set<ResourceName> = claims.answered.union(circumstances.reported.obstacles.keys)
-        addresses.contest(lost.compactMap { state.configuration.resource(named: $0)?.virtualAddress })
-        for input in inputs { execute(input, now: now, into: &effects) }
-        updateCircumstances(.silentAddresses(claims.silent), now: now, into: &effects)
-        if claims.peer != peer { updateQuorumSettings(now: now, into: &effects) }
+        addresses.withdraw(virtualAddresses(of: advice.taken.intersection(facts.instructed)))
+        if advice != before.advice { execute(.claims(advice), now: now, into: &effects) }
+        addresses.contest(virtualAddresses(of: claims.answered.union(circumstances.reported.obstacles.keys)))
+        updateCircumstances(.probes(silent: claims.silent, taken: advice.taken.sorted()), now: now, into: &effects)
+        if claims.peer != before.peer { updateQuorumSettings(now: now, into: &effects) }
+    }
+
+    var usesClaims: Bool {
+        retainsAddresses && (state.configuration.properties.lastNodeServes == true || !addresses.rules.shared.isEmpty)
+    }
+
+    private func virtualAddresses(of names: Set<ResourceName>) -> [IPAddress] {
+        names.compactMap { state.configuration.resource(named: $0)?.virtualAddress }
     }
 
     private var needsClaims: Bool {
-        retainsAddresses && state.configuration.properties.lastNodeServes == true
-            && (consensus.lacksGrants || !consensus.isQuorate || addresses.deadline != nil
-                || !unattendedAddresses.isEmpty)
+        guard usesClaims else { return false }
+        if consensus.lacksGrants || !consensus.isQuorate || addresses.deadline != nil { return true }
+        let isDetached: Bool = hasDetachedNode
+        return isDetached != claims.advice.needsProbes
+            || isDetached && (!unattendedAddresses.isEmpty || !hasFullQuorum && !addresses.table.answering.isEmpty)
+    }
+
+    private var hasDetachedNode: Bool {
+        !addresses.probed.isEmpty
+            && state.configuration.nodes.contains {
+                $0.id != id && $0.role.runsResources
+                    && !(consensus.state(of: $0.id) == .alive(holdsLease: true) && consensus.sharesHistory(with: $0.id))
+            }
+    }
+
+    private var hasFullQuorum: Bool {
+        let voters: [Node] = state.configuration.voters
+        return voters.count { $0.id == id || isHeard($0.id) && consensus.sharesHistory(with: $0.id) } * 2 > voters.count
     }
 
     private var unattendedAddresses: [ResourceName: Epoch] {
@@ -66,11 +90,13 @@ extension NodeCore {
     }
 
     private func claimFacts(now: Instant) -> ClaimFacts {
-        ClaimFacts(
+        let local: LocalPresence = LocalPresence(executor)
+        let isDetached: Bool = hasDetachedNode
+        return ClaimFacts(
             node: id,
             state: state,
             wallTime: wallTime,
-            local: LocalPresence(executor),
+            local: local,
             circumstances: circumstances.reported,
             isInSafeMode: isInSafeMode,
             isLeaving: departure.hasBegun,
@@ -82,7 +108,11 @@ extension NodeCore {
             isLearner: consensus.isNewcomer,
             isVetoed: consensus.isVetoed,
             isInOvertime: addresses.deadline != nil,
-            claimed: addresses.table.addresses { $0.ground == .claim },
+            usesClaims: usesClaims,
+            hasFullQuorum: hasFullQuorum,
+            hasDetachedNode: isDetached,
+            lapsed: Set(local.claimed.filter { addresses.table.states[$1]?.ground != .claim }.keys),
+            instructed: isDetached ? local.running.intersection(addresses.probed) : [],
             unattended: unattendedAddresses,
             faults: faults
         )

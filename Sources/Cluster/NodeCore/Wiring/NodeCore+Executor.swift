@@ -12,11 +12,12 @@ extension NodeCore {
         executor.receive(input, now: now, into: &executorEffects.effects)
         guard executorEffects.begin() else { return }
         while let effect: ExecutorEffect = executorEffects.next() {
-            claims.observe(effect, now: now)
             switch effect {
             case .dropAllVirtualIPs: addresses.endRetention()
-            case .suspendVirtualIPs: addresses.endLease(except: executor.unsuspendedAddresses, now: now)
-            case .run(let operation): run(operation, into: &effects)
+            case .suspendVirtualIPs:
+                addresses.endLease(except: executor.unsuspendedAddresses, now: now)
+                claims.hasten(now: now)
+            case .run(let operation): run(operation, now: now, into: &effects)
             case .cancel(let operation): effects.append(.cancel(operation: operation))
             case .abortStop(let operation): effects.append(.abortStop(operation: operation))
             case .report(let report): publish(report, now: now, into: &effects)
@@ -25,7 +26,8 @@ extension NodeCore {
         }
     }
 
-    mutating func run(_ operation: Operation, into effects: inout [NodeEffect]) {
+    private mutating func run(_ operation: Operation, now: Instant, into effects: inout [NodeEffect]) {
+        if operation.resource.isAddress, operation.kind != .monitor { claims.hasten(now: now) }
         addresses.begin(operation, isAssignedElsewhere: state.assignments[operation.resource.name]?.node ?? id != id)
         addresses.publish(into: &effects)
         effects.append(.run(operation))

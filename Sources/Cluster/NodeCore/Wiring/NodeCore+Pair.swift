@@ -10,7 +10,8 @@ extension NodeCore {
     ///
     /// Until then it stays without a quorum, so its claims still yield and the peer returns to the same log.
     public var isLastOfPair: Bool {
-        state.configuration.isLastNodePair && consensus.isLeftAlone && retainsAddresses && claims.peer != .serving
+        state.configuration.pair?.kind == .lastNode && consensus.isLeftAlone && retainsAddresses
+            && claims.peer != .serving
             && !departure.hasBegun
             // A leader ends the claims, and takes nothing from a node in maintenance.
             && claimedAddresses.allSatisfy { address in
@@ -21,7 +22,7 @@ extension NodeCore {
 
     /// Logs the peer as bypassed if this node leads a branch without proof of its end, since it may have newer data.
     mutating func bypassLostPeer(now: Instant, into effects: inout [NodeEffect]) {
-        guard state.protocolLevel >= PermanentAttributes.protocolLevel, state.configuration.isLastNodePair,
+        guard state.protocolLevel >= PermanentAttributes.protocolLevel, state.configuration.pair?.kind == .lastNode,
             state.configuration.hasPromotableClone, consensus.voters == [id],
             let peer: NodeID = state.configuration.voters.first(where: { $0.id != id })?.id,
             state.mayRun(peer), state.bypassed?.contains(peer) != true,
@@ -32,7 +33,7 @@ extension NodeCore {
 
     /// Whether this node runs a primary, or was the last to.
     var primaryInPair: PrimaryStanding {
-        guard state.configuration.ranksBranchesByService else { return .none }
+        guard state.configuration.pair?.ranksBranchesByService == true else { return .none }
         let units: [ResourceReport] = peers.reports[id]?.resources ?? []
         if units.contains(where: { $0.state == .running && UnitName.isPromotion($0.resource) }) { return .running }
         let stored: Bool? = isPastStoredLog ? nil : wasPrimaryInStoredLog
@@ -41,7 +42,7 @@ extension NodeCore {
 
     /// Whether this node has a claim, or a resource other than its own instance of a clone.
     func servesInPair(at now: Instant) -> Bool {
-        guard state.configuration.ranksBranchesByService, canServe(id) else { return false }
+        guard state.configuration.pair?.ranksBranchesByService == true, canServe(id) else { return false }
         guard claimedAddresses.isEmpty else { return true }
         return consensus.holdsLease(at: now)
             && state.assignments.contains { unit, assignment in
@@ -50,7 +51,7 @@ extension NodeCore {
     }
 }
 
-extension ClusterConfiguration {
+extension Pair {
     /// With a third node, two speakers of one branch could reach different verdicts.
-    var ranksBranchesByService: Bool { nodes.count == 2 && mayContinueAlone }
+    var ranksBranchesByService: Bool { continuesAlone && !hasSatellites }
 }

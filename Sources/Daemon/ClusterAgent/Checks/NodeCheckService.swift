@@ -82,6 +82,9 @@ final class NodeCheckService: Sendable {
         if !nodes.isEmpty { _ = worker.post(.stopped(nodes)) }
     }
 
+    /// Has the notify scripts of a virtual IP restore its routes.
+    func addressReturned(_ address: ResourceName) { _ = worker.post(.returned(address)) }
+
     /// Kills the running checks and waits for notify scripts; it blocks, so the loop must have ended.
     func shutDown(hasLeft: Bool) {
         let done: DispatchSemaphore = DispatchSemaphore(value: 0)

@@ -12,6 +12,7 @@ final class NodeCheckWorker {
         case configuration(ClusterConfiguration)
         case resources([ResourceName: NotifyState])
         case stopped([ResourceName: Set<NodeName>])
+        case returned(ResourceName)
         case shutDown(hasLeft: Bool, done: @Sendable () -> Void)
     }
 
@@ -48,6 +49,7 @@ final class NodeCheckWorker {
         switch message {
         case .configuration(let configuration): configure(configuration)
         case .resources(let states): resources = states
+        case .returned(let address): for index in notifiers.indices { notifiers[index].addressReturned(address) }
         case .stopped(let nodes):
             formerHolders.merge(nodes) { $0.union($1) }
             // Before the first configuration, the results of the checks must stay uncertain.
@@ -102,7 +104,9 @@ final class NodeCheckWorker {
                 results: results,
                 hasLeft: exit?.hasLeft == true
             )
-            guard let state: NotifyState = notifiers[index].state, state != before else { continue }
+            guard let state: NotifyState = notifiers[index].state, state != before || !commands.isEmpty else {
+                continue
+            }
             // If the agent dies before the commands end, the next one repeats them.
             records.remove(script.name)
             resumed.remove(script.name)

@@ -100,14 +100,13 @@ struct ClusterFindings {
 
     private var unfenceable: [Finding] {
         guard configuration.nodes.count(where: \.role.runsResources) > 1 else { return [] }
-        let isPair: Bool = configuration.voters.count == 2
-        let claims: Bool = configuration.properties.lastNodeServes == true
+        let lacksClaims: Bool = configuration.pair != nil && configuration.properties.lastNodeServes != true
         return configuration.nodes.compactMap { node in
-            let stuck: [ResourceName] = UnfencedUnits.on(node.id, in: core.state)
+            let stuck: [ResourceName] = UnfencedUnits.on(node.id, in: core.state, rules: core.addressRules)
             if stuck.isEmpty { return nil }
             let text: String = "\(stuck.sorted().listed()) could not fail over from \(node.name)"
             let remedy: String? =
-                isPair && !claims
+                lacksClaims
                 ? "haven stonith create, or for virtual IPs: haven property set last-node-serves=true" : nil
             return Finding(
                 .noFenceDevice,

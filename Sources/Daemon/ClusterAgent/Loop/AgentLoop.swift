@@ -109,6 +109,7 @@ final class AgentLoop {
         alerts = try AlertService(parts, timeline: timelineFeed)
         nodeChecks = try NodeCheckService(node: node, paths: parts.paths, log: log)
         timelineFeed.subscribe { [nodeChecks] in nodeChecks.observe($0.map(\.event)) }
+        addresses.addressReturned = nodeChecks.addressReturned
         hostWatch = try HostWatch(paths: parts.paths)
         standby = StandbyProof(parts.operations.startChecker)
         leaderRequests = RequestDesk(id: node, newSecret: Secret.random)
@@ -154,6 +155,8 @@ final class AgentLoop {
 
     /// Gives the core one input and executes its effects.
     func feed(_ input: NodeInput) {
+        // Before any other input, whose renewal would revive an address that another node may have taken.
+        if case .overtimeEnded = input {} else if resources.hasOvertimeEnded { feed(.overtimeEnded) }
         let now: Instant = Clock.monotonic()
         report(stall: stalls.look(now: now))
         var effects: [NodeEffect] = []

@@ -153,7 +153,7 @@ struct SettlementAnswer {
     private static func activity(_ reason: BlockReason) -> SettlementView.Unit.Activity {
         switch reason {
         case .needsFenceDevice, .needsConfirmation, .stopFailed, .probeFailed, .multipleActive, .leftAfterFailure,
-            .leftRunning, .managedElsewhere, .mayBeKept, .mayBeStale:
+            .leftRunning, .managedElsewhere, .mayBeKept, .mayBeStale, .stillAnswers:
             .blocked
         case .waitsForResource, .waitsForOrder, .waitsForFence: .waiting
         case .waitsForLease, .waitsForStop, .waitsForDrain, .waitsForProbe, .waitsForNotification, .strays,

@@ -19,6 +19,8 @@ final class OperationDesk {
     /// What an operator should know of this machine for as long as the agent runs.
     private let notices: [String]
     private(set) var table: AddressTable = AddressTable()
+    /// Whether an address with the rule `silence` answers.
+    private var usesOvertime: Bool = false
     /// The configuration whose virtual IPs the runner has.
     private var followed: (version: ConfigurationVersion, floating: Set<IPAddress>)?
 
@@ -82,6 +84,9 @@ final class OperationDesk {
     func apply(_ new: AddressTable) -> Bool {
         let former: AddressTable = exchange(&table, with: new)
         let hasChanged: Bool = new.states != former.states
+        if hasChanged || new.rules != former.rules {
+            usesOvertime = new.answering.contains { new.rules[$0] == .silence }
+        }
         // First, so that a start either sees the gate or is undone by a removal.
         if hasChanged { runner.gate.bar(new.addresses { $0.ground == nil }) }
         do throws(SystemError) { try keeper?.apply(new) } catch {
@@ -94,6 +99,15 @@ final class OperationDesk {
         if new.isContended != former.isContended { runner.keepAnnouncing(new.isContended) }
         return hasChanged
     }
+
+    /// Whether the table has addresses in overtime that the kernel has silenced, because the guard has not run either.
+    var hasOvertimeEnded: Bool {
+        let now: Instant = Clock.monotonic()
+        return now >= table.timerEnd ?? .zero && now < overtimeEnd && keeper?.hasOvertimeEnded == true
+    }
+
+    /// Until when the guard has to cover a pause.
+    var overtimeEnd: Instant { usesOvertime ? table.overtimeEnd : .zero }
 
     /// Removes the expired addresses, and reports those of them and of the foreign ones that are on no interface.
     func checkInterfaces() -> NodeInput? {

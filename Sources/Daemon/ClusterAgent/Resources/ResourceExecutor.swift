@@ -188,10 +188,13 @@ final class ResourceExecutor {
         // The guard must know before the kernel does.
         if let end: Instant = table.retentionEnd { lease.retention = end }
         lease.claimsEnd = table.timerEnd ?? .zero
+        defer { lease.overtimeEnd = operations.overtimeEnd }
         guard operations.apply(table) else { return nil }
         runPlannedStops { $0.resource.virtualAddress.flatMap { table.states[$0]?.ground } == nil }
         return operations.checkInterfaces()
     }
+
+    var hasOvertimeEnded: Bool { operations.hasOvertimeEnded }
 
     func checkInterfaces() -> NodeInput? { operations.checkInterfaces() }
 

@@ -11,6 +11,7 @@ import ResourceRunner
 final class VirtualIPMonitor {
     let reachability: ReachabilityService
     var ports: PortFindings = PortFindings()
+    var addressReturned: (ResourceName) -> Void = { _ in }
     private let operations: OperationDesk
     private let links: PeerLinks
     private let log: Logger
@@ -30,7 +31,8 @@ final class VirtualIPMonitor {
         switch event {
         case .obstacles(let obstacles): return .obstacles(obstacles)
         case .check(let resource): return .check(resource)
-        case .probed(let answers, let sentAt): return .addressesProbed(answers, sentAt: sentAt)
+        case .probed(let round): return .addressesProbed(round)
+        case .returned(let resource): addressReturned(resource)
         case .ownAddresses(let addresses): return .addresses(addresses)
         case .connections(let buckets): broadcast(buckets.map { .connections($0) }, core: core)
         case .conflict(let conflict):

@@ -52,7 +52,7 @@ struct NodeStanding {
 extension NodeCore {
     /// The part of `wantedDead` that concerns an operator; a pair from keepalived does without a quorum.
     var awaitedFences: [Voter] {
-        wantedDead.filter { !state.configuration.isLastNodePair || state.lossNeedsFence(of: $0.node) }
+        wantedDead.filter { state.configuration.pair?.kind != .lastNode || state.lossNeedsFence(of: $0.node) }
     }
 
     /// Whether an incarnation of a node is known to run nothing any more: it was stopped or fenced.

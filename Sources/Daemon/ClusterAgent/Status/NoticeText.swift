@@ -22,6 +22,9 @@ enum NoticeText {
             "waits for \(name(node)), which stopped last and may have newer data: start it, end its standby and clean "
                 + "up its failures; if that is not possible or does not help, stop it and accept the loss with: "
                 + QuorumView.confirmation(of: [name(node)])
+        case .stillAnswers:
+            "is not started while another host answers for it, as a node without a quorum does with last-node-serves: "
+                + "restore that node's heartbeats, or stop it"
         case .waitsForLease(let node): "waits until the lease of \(name(node)) has expired"
         case .waitsForStop(let node): "is being stopped on \(name(node)) first"
         case .waitsForDrain(let node): "is stopped on \(name(node)) once requests in flight have finished"

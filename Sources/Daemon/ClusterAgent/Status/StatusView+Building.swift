@@ -369,8 +369,15 @@ struct StatusBuilder {
             )
         }
         if !configuration.properties.stonithEnabled {
+            // Each node of a pair grants itself a lease, so only probes keep an address from two owners.
+            let hasUnprobed: Bool =
+                configuration.pair != nil
+                && configuration.addressUnits.contains { $0.copy == nil && core.addressRules[$0.name] != .silence }
             warnings.append(
-                "stonith-enabled=false: lost nodes are not fenced, so resources other than virtual IPs may run twice"
+                "stonith-enabled=false: lost nodes are not fenced, so "
+                    + (hasUnprobed
+                        ? "all resources may run twice, including virtual IPs that last-node-serves does not cover"
+                        : "resources other than virtual IPs may run twice")
             )
         } else {
             let uncovered = configuration.nodes.filter { state.lacksFencing($0.id) }.map(\.name)

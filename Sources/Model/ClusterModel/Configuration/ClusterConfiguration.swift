@@ -65,9 +65,6 @@ public struct ClusterConfiguration: Hashable, Codable, Sendable {
     /// The nodes whose votes count.
     public var voters: [Node] { nodes.filter(\.role.votes) }
 
-    /// Whether each of its two voters goes on alone when the other is silent, because nobody can power either off.
-    public var isPairWithoutFencing: Bool { !properties.stonithEnabled && voters.count == 2 }
-
     /// The node of that name.
     public func node(named name: NodeName) -> Node? { nodes.first { $0.name == name } }
 
@@ -205,7 +202,7 @@ public struct ClusterProperties: Hashable, Codable, Sendable {
     public var watchdogTimeout: Milliseconds?
 
     /// `arbiter`: addresses of which one must answer a node before it goes on alone; 1 to 4, nil for none, and without
-    /// effect unless `ClusterConfiguration.isPairWithoutFencing`.
+    /// effect except in an unfenced `Pair`.
     public var arbiter: [IPAddress]?
     /// `drain-timeout`: the longest wait for requests in flight before a planned stop; 0 for none, nil: the default.
     public var drainTimeout: Milliseconds?

@@ -43,8 +43,8 @@ extension ClusterConfiguration {
     /// It may be set all the same: an operator who sets up a pair does not have to think about the order, and a witness
     /// that is added and removed again does not take the arbiter with it.
     public var arbiterIdleness: String? {
-        guard properties.arbiter != nil, !isPairWithoutFencing else { return nil }
-        if voters.count != 2 {
+        guard properties.arbiter != nil, pair?.kind != .unfenced else { return nil }
+        if pair == nil {
             return
                 "\(voters.count) node\(voters.count == 1 ? " votes" : "s vote"), and only in a two-node "
                 + "cluster with stonith-enabled=false does a node continue alone"

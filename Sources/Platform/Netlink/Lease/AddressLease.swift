@@ -44,14 +44,14 @@ public struct AddressLease: ~Copyable, Sendable {
     /// The longest tick of a kernel, and so the resolution of a timeout.
     private static let tick: Duration = .milliseconds(10)
 
-    /// The renewal that starts the overtime of inherited addresses.
-    private static let firstRenewal: Duration = .milliseconds(300)
+    /// The renewal of inherited addresses, which lasts until the agent has started even beside an older guard.
+    private static let firstRenewal: Duration = .seconds(1)
 
     /// Opens the sockets in the calling thread's network namespace and makes the tables, with only `exempt` held.
     ///
     /// Addresses that were virtual for an earlier process stay so until `write` is told all that are.
     ///
-    /// - Parameter overtime: How much longer than the lease the extended addresses answer.
+    /// - Parameter overtime: How long the extended addresses answer at least after a renewal (`OvertimeTimer`).
     /// - Throws: where the kernel has no nf_tables, or the process has no right to use it.
     public init(overtime: Duration = .zero) throws(SystemError) {
         var tables: InstalledTables = try InstalledTables(overtime: overtime)

@@ -15,11 +15,12 @@ internal import Primitives
 ///     chain verify { IDENTITY != @rule_identity meta mark set IDENTITY jump unknown }
 ///     chain unknown { 0 != @rule_identity add @rule_identity { meta mark } add @rule_identity { 0 }; drop }
 ///     chain renewals { type filter hook prerouting priority -1000
-///         iif lo ip protocol 253 ip saddr TOKEN jump renew }
+///         iif lo ip protocol 253 ip saddr TOKEN jump renew
+///         iif lo ip protocol 253 ip saddr 127.0.0.0 0 @overtime update @overtime { 0 timeout OVERTIME } drop }
 ///     chain renew { jump verify
 ///         ip id 0 add @tickets { ip daddr timeout 20ms } drop; one such rule for each lifetime
 ///         ip daddr != @tickets drop
-///         ip id 440 update @lease { 0 timeout 440ms } update @overtime { 0 timeout 440ms + OVERTIME } drop;
+///         ip id 440 update @lease { 0 timeout 440ms } update @overtime { 0 timeout max(440ms, OVERTIME) } drop;
 ///             one such rule for each duration
 ///         drop }
 ///
@@ -51,7 +52,7 @@ struct LeaseRules {
     /// - Parameters:
     ///   - family: The table's family.
     ///   - token: What renewal packets for this table carry.
-    ///   - overtime: How much longer than the lease the extended addresses answer.
+    ///   - overtime: How long the extended addresses answer at least after a renewal, also one by the guard.
     init(_ family: FilterBatch.Family, token: [UInt8], overtime: Duration = .zero) {
         self.family = family
         addCopyCheck()
@@ -65,7 +66,7 @@ struct LeaseRules {
             }
         }
         addRenewal(overtime: overtime)
-        addRenewalHook(token)
+        addRenewalHook(token, overtime: overtime)
         if family == .arp { addARPFilter() } else { addIPFilter() }
     }
 
@@ -125,9 +126,9 @@ struct LeaseRules {
                 rule.loadZero()
                 // An element is listed with the timeout that it was created with, and newer kernels refuse to load
                 // one that expires later than that. So it is created with the longest, which is corrected at once.
-                for (timer, extra) in timers {
-                    rule.insert(into: timer, timeout: Self.durations.last.map { $0 + extra })
-                    rule.insert(into: timer, timeout: duration + extra, refreshes: true)
+                for (timer, least) in timers {
+                    rule.insert(into: timer, timeout: Self.durations.last.map { max($0, least) })
+                    rule.insert(into: timer, timeout: max(duration, least), refreshes: true)
                 }
                 rule.drop()
             }
@@ -145,10 +146,24 @@ struct LeaseRules {
     }
 
     /// Takes renewal packets before defragmentation (-400), connection tracking, routing and the usual filter chains.
-    private mutating func addRenewalHook(_ token: [UInt8]) {
-        let family: FilterBatch.Family = family
+    private mutating func addRenewalHook(_ token: [UInt8], overtime: Duration) {
+        let timer: LeaseTables.Set = LeaseTables.overtime(family)
         // NF_INET_PRE_ROUTING and NF_ARP_IN are both 0.
         chain("renewals", hook: (0, -1000))
+        packetRule(token) { $0.jump(to: "renew") }
+        // The guard needs no ticket, because it only prolongs a timer that still runs.
+        packetRule(RenewalPacket.guardToken) { rule in
+            rule.loadZero()
+            rule.lookUp(timer)
+            rule.insert(into: timer, timeout: max(overtime, Self.durations[0]), refreshes: true)
+            rule.drop()
+        }
+        packetRule(RenewalPacket.guardToken) { $0.drop() }
+    }
+
+    /// Appends a rule for the renewal packets that carry a token.
+    private mutating func packetRule(_ token: [UInt8], _ fill: (inout FilterExpressions) -> Void) {
+        let family: FilterBatch.Family = family
         rule { rule in
             rule.isFromLoopback()
             if family == .inet {
@@ -158,7 +173,7 @@ struct LeaseRules {
             }
             rule.loadNetwork(offset: RenewalPacket.Layout(family).token, length: 4)
             rule.isEqual(token)
-            rule.jump(to: "renew")
+            fill(&rule)
         }
     }
 

@@ -46,6 +46,9 @@ struct RenewalPacket {
     /// Reserved for experiments (RFC 3692); sending it takes a raw socket.
     static let ipProtocol: UInt8 = 253
 
+    /// What the guard's renewals carry in place of an installation's token.
+    static let guardToken: [UInt8] = [127, 0, 0, 0]
+
     /// The loopback address that carries the low 24 bits of a number.
     static func address(_ number: UInt32) -> [UInt8] {
         [127] + withUnsafeBytes(of: number.bigEndian) { Array($0.dropFirst()) }

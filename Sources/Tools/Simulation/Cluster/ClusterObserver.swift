@@ -101,7 +101,7 @@ struct ClusterObserver: Sendable {
     }
 
     mutating func begins(_ operation: Operation, on host: SimulatedHost, _ hosts: [SimulatedHost], at time: TrueTime) {
-        guard operation.id < Claims.firstOperation else {
+        guard !operation.isClaim else {
             needsActivityCheck = true
             return
         }

@@ -25,12 +25,11 @@ extension ClusterSimulator {
         }
     }
 
-    /// Whether another host serves each address; undecided ones are missing.
     func probeBehindCache(
         _ resources: [Resource],
         losing lost: Set<ResourceName>,
         from host: SimulatedHost
-    ) -> [ResourceName: Bool] {
+    ) -> ProbeRound {
         var names: [IPAddress: ResourceName] = [:]
         for resource in resources {
             if let address: IPAddress = resource.virtualAddress { names[address] = resource.name }
@@ -40,9 +39,12 @@ extension ClusterSimulator {
             .probe(names.keys.sorted(), peers: peerAddresses(of: host), now: host.clock.local(now)) { probe in
                 names[probe.address].map(lost.contains) == true ? [] : deliver(probe, to: others)
             }
-        return names.reduce(into: [:]) {
-            $0[$1.value] = verdicts[$1.key]?.showsRival(isHeld: host.active[$1.value] != nil)
+        var round: ProbeRound = ProbeRound(sentAt: host.clock.local(now))
+        for (address, name) in names {
+            round.answers[name] = verdicts[address]?.showsRival(isHeld: host.answers(for: name, at: now))
+            if !host.port.prober.isProven(address) { round.unproven.insert(name) }
         }
+        return round
     }
 
     private func deliver(_ probe: Probe, to others: [SimulatedHost]) -> [ProbeAnswer] {

@@ -58,7 +58,7 @@ extension ClusterSimulator {
         host.operations = [:]
         host.agents.restart(bootedAt: host.poweredOnAt, faults: options.agentFaults)
         host.killed = []
-        host.pause = nil
+        (host.pause, host.hungTimerEnd) = (nil, nil)
         host.isLeaving = false
         host.isToldToGoOn = false
         host.wakeAt = nil
@@ -112,6 +112,8 @@ extension ClusterSimulator {
         guardProcesses(index)
         host.pause = nil
         note(index, "runs again after \((now - pause.since) / 1_000_000) ms")
+        if host.hungTimerEnd.map({ $0 <= host.clock.local(now) }) == true { feed(index, .overtimeEnded) }
+        host.hungTimerEnd = nil
         if options.machines.reportsStalls {
             feed(index, .stalled(host.clock.local(now) - host.clock.local(pause.since)))
         }

@@ -5,6 +5,7 @@ import Placement
 public import Primitives
 import Recovery
 public import ReplicatedState
+import Timing
 
 /// What a test or a plan does to a cluster, and what it sees of it.
 extension ClusterSimulator {
@@ -52,6 +53,14 @@ extension ClusterSimulator {
         hosts[index].pause = (now, until)
         queue.insert(.resume(index, hosts[index].disk.incarnation), at: until)
         note(index, "is paused")
+    }
+
+    /// Pauses the agent, and the guard's renewals of the rule `silence`, while the kernel runs on.
+    public mutating func hang(_ node: NodeID, for duration: Duration) {
+        guard let index: Int = index(of: node), hosts[index].isRunning else { return }
+        pause(node, for: duration)
+        let host: SimulatedHost = hosts[index]
+        host.hungTimerEnd = max(host.addresses.timerEnd ?? .zero, host.clock.local(now) + CoreTimes.overtimeRenewal)
     }
 
     /// Cuts every link between nodes of different groups.
@@ -236,6 +245,12 @@ extension ClusterSimulator {
             }
             if roles.count(where: { !self.places(of: $0.name).isEmpty }) >= workers { return nil }
         }
+        // An address stays with a node that claims it.
+        let isClaimed: Bool = hosts.contains {
+            !core.contains($0.id) && $0.active[resource.name]?.isClaim == true
+                && $0.answers(for: resource.name, at: now)
+        }
+        if isClaimed, resource.copy == nil, places.count == 1 { return nil }
         if places.isEmpty, hasNoPlace(resource, core) { return nil }
         if !resource.enabled { return places.isEmpty ? nil : "\(resource.name) is disabled and runs" }
         guard places.count == 1, let place = places.first, core.contains(place) else {

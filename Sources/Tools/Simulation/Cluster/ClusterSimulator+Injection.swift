@@ -149,7 +149,8 @@ extension ClusterSimulator {
         switch fault.kind {
         case .pause:
             guard host.isRunning else { return false }
-            pause(host.id, for: .milliseconds(fault.length))
+            let length: Duration = .milliseconds(fault.length)
+            if fault.length.isMultiple(of: 3) { hang(host.id, for: length) } else { pause(host.id, for: length) }
         case .killAgent, .restart:
             guard host.agent != nil else { return false }
             killAgent(host.id)

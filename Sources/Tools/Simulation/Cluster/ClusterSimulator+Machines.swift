@@ -17,7 +17,7 @@ extension ClusterSimulator {
         }
         host.operations[operation.id] = operation
         observer.begins(operation, on: host, hosts, at: now)
-        if operation.kind == .start, operation.id < Claims.firstOperation {
+        if operation.kind == .start, !operation.isClaim {
             if !operation.resumes { starts += 1 }
             observer.starts(name, on: host, at: now)
             checkProbes(beforeStartOf: operation.resource, on: host)

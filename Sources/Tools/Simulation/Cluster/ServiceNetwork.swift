@@ -49,27 +49,25 @@ extension ClusterSimulator {
         for name in resources.map(\.name) where !host.has(.carrier, at: now) {
             let isLost: Bool = lostProbes > 0 && random.hits(perMille: lostProbes)
             if isLost {
-                observer.owners.probeLost(of: name, on: host.id)
+                observer.owners.probeLost(of: name, on: host.id, at: now)
                 lost.insert(name)
             }
-            answers[name] = !isLost && host.hasRival(for: name, among: hosts, at: now)
+            answers[name] = !isLost && !host.rivals(for: name, among: hosts, at: now).isEmpty
         }
+        var round: ProbeRound = ProbeRound(sentAt: host.clock.local(now), answers: answers)
         if options.hardware.cachesARP, !answers.isEmpty {
             guard !host.port.prober.isWaiting(at: host.clock.local(now)) else { return }
-            answers = probeBehindCache(resources, losing: lost, from: host)
+            round = probeBehindCache(resources, losing: lost, from: host)
         }
-        queue.insert(
-            .tell(index, host.disk.incarnation, .addressesProbed(answers, sentAt: host.clock.local(now))),
-            at: now + Self.answerTime
-        )
+        queue.insert(.tell(index, host.disk.incarnation, .addressesProbed(round)), at: now + Self.answerTime)
     }
 }
 
 extension SimulatedHost {
-    /// Whether another host that this one reaches answers for the address.
-    func hasRival(for address: ResourceName, among hosts: [SimulatedHost], at time: TrueTime) -> Bool {
-        isOnNetwork(at: time)
-            && hosts.contains { $0 !== self && $0.isOnNetwork(at: time) && $0.answers(for: address, at: time) }
+    /// The other hosts that this one reaches, and that answer for the address.
+    func rivals(for address: ResourceName, among hosts: [SimulatedHost], at time: TrueTime) -> [SimulatedHost] {
+        guard isOnNetwork(at: time) else { return [] }
+        return hosts.filter { $0 !== self && $0.isOnNetwork(at: time) && $0.answers(for: address, at: time) }
     }
 
     func isOnNetwork(at time: TrueTime) -> Bool {
@@ -88,7 +86,7 @@ extension SimulatedHost {
         let end: Instant =
             switch rule(of: activity) {
             case .lease: addresses.timerEnd ?? .zero
-            case .silence: addresses.overtimeEnd
+            case .silence: min(addresses.overtimeEnd, hungTimerEnd ?? addresses.overtimeEnd)
             case .fence: retentionEnd
             }
         return isPowered && end + lateness > clock.local(time)
@@ -110,8 +108,4 @@ extension SimulatedHost {
         let rules: [IPAddress: AddressRule] = addresses.rules.filter { answering.contains($0.key) }
         return InheritedAddresses(managed: addresses.managed, answering: rules)
     }
-}
-
-extension SimulatedHost.Activity {
-    var isClaim: Bool { startedBy >= Claims.firstOperation }
 }

@@ -88,6 +88,7 @@ final class SimulatedHost {
         var address: IPAddress?
         /// Whether it is an address that has outlasted a lease or an agent.
         var hasHadOvertime: Bool = false
+        var isClaim: Bool = false
     }
 
     let id: NodeID
@@ -122,6 +123,8 @@ final class SimulatedHost {
     var killDeadline: Instant = .zero
     /// The last table that an agent of this boot has applied.
     var addresses: AddressTable = AddressTable()
+    /// When the timer of the rule `silence` ends, while the guard hangs with the agent.
+    var hungTimerEnd: Instant?
     /// When the guard removes the addresses with the fence rule.
     var retentionEnd: Instant = .zero
     /// Since when it has held one without a gap.

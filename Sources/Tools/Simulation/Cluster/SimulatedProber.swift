@@ -12,6 +12,8 @@ struct SimulatedProber: Sendable {
 
     func isWaiting(at now: Instant) -> Bool { now < roundEnd ?? now }
 
+    func isProven(_ address: IPAddress) -> Bool { evidence.isProven(address) }
+
     mutating func noteOutage() { evidence.noteOutage() }
 
     mutating func hear(_ announcement: ProbeAnswer) { unread = unread.filter { $0 != announcement } + [announcement] }

@@ -141,7 +141,8 @@ struct SimulatedRunner {
             incarnation: host.disk.incarnation,
             startedBy: operation.id,
             history: host.history,
-            address: operation.resource.virtualAddress
+            address: operation.resource.virtualAddress,
+            isClaim: operation.isClaim
         )
         host.deaths.remove(name)
     }

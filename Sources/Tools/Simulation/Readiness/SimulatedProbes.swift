@@ -35,7 +35,7 @@ struct SimulatedProbes {
         for resource in agent.core.state.configuration.resources where resource.enabled {
             guard let address: IPAddress = resource.virtualAddress else { continue }
             input.holders[address] = agent.core.observedHolder(of: resource.name, now: now)
-            if host.hasRival(for: resource.name, among: hosts, at: time) { alive.append(address) }
+            if !host.rivals(for: resource.name, among: hosts, at: time).isEmpty { alive.append(address) }
         }
         for peer in hosts where peer !== host && peer.isMember {
             let address: IPAddress = Self.address(peer.id.rawValue)

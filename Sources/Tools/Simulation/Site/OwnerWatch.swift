@@ -1,10 +1,11 @@
 import ClusterModel
 import Primitives
+import Timing
 
 /// G1: how long two nodes may serve.
 struct OwnerWatch: Sendable {
-    /// How long two hosts may answer for an address with `last-node-serves`, in nanoseconds.
-    private static let longestOverlap: TrueTime = 4_000_000_000
+    /// How long two hosts may answer for an address with `last-node-serves` if the agent that has to yield is paused.
+    private static let longestOverlap: TrueTime = ClaimWatch.longestOverlap + CoreTimes.toleratedPause.nanoseconds
     /// How long a split brain may outlast its cause.
     private static let longestMerge: TrueTime = 15_000_000_000
 
@@ -18,7 +19,6 @@ struct OwnerWatch: Sendable {
     /// Those of them that were off while the other ran.
     private var overtaken: Set<Int> = []
     private var splitUntil: TrueTime = 0
-    private var addressSplitUntil: TrueTime = 0
     private var overlapSince: TrueTime?
 
     init(_ setup: SiteSetup) { self.setup = setup }
@@ -63,18 +63,22 @@ struct OwnerWatch: Sendable {
         }
         let staleRuns: Bool = hasStaleSide || stale.keys.contains { hosts[$0].isPowered && hosts[$0].bootedAt >= now }
         if staleRuns || isSplit && setup.fencing == .disabled { splitUntil = now + Self.longestMerge }
-        if isSplit, setup.fencing == .noDevices, setup.nodes == 2 { addressSplitUntil = now + Self.longestMerge }
+        if setup.lastNodeServes, let violation: String = checkAddress(powered, at: now) { return violation }
         guard !acceptsSplitBrain(at: now) else { return nil }
         if primaries.count > 1 { return "G1: the database has two primaries" }
         if powered.count(where: { $0.active[SiteService.application.name] != nil }) > 1 {
             return "G1: the application runs twice"
         }
+        return setup.lastNodeServes ? nil : checkAddress(powered, at: now)
+    }
+
+    private mutating func checkAddress(_ powered: [SimulatedHost], at now: TrueTime) -> String? {
         let owners: Int = powered.count {
             $0.answers(for: SiteService.address.name, at: now) && (!setup.lastNodeServes || $0.isOnNetwork(at: now))
         }
         overlapSince = owners > 1 ? overlapSince ?? now : nil
         guard let overlapSince else { return nil }
-        let isAccepted: Bool = setup.lastNodeServes && now < max(overlapSince + Self.longestOverlap, addressSplitUntil)
+        let isAccepted: Bool = setup.lastNodeServes && now < overlapSince + Self.longestOverlap
         return isAccepted ? nil : "G1: the address has two owners"
     }
 }
