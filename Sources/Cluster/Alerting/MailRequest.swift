@@ -29,10 +29,10 @@ public struct MailRequest: Sendable {
         guard let recipient: String = route.value, let server: String = route.options[MailAlert.serverKey] else {
             return nil
         }
-        let sender: String = route.options[MailAlert.senderKey] ?? "haven@\(node)"
+        let (sender, helo): (String, String) = MailAlert.identity(route.options, on: node)
         arguments = [
             "-q", "--silent", "--show-error", "--globoff", "--mail-from", sender, "--mail-rcpt", recipient,
-            "--upload-file", "-", "smtp://\(server)/\(route.options[MailAlert.heloKey] ?? node)",
+            "--upload-file", "-", "smtp://\(server)/\(helo)",
         ]
         // The text may quote a resource agent, whose line breaks must not start a header.
         let characters: [Character] = text.unicodeScalars.map { $0.value < 0x20 ? " " : Character($0) }

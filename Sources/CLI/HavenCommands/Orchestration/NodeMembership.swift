@@ -22,7 +22,6 @@ struct NodeMembership {
     private static let newsPatience = Duration.seconds(10)
     /// How long a node may take to hand its work over and end.
     private static let leavePatience: Duration = AgentService.stopPatience
-    private static let lookInterval = Duration.milliseconds(200)
 
     /// Adds a machine to the configuration, and has it join; where that fails it is taken out again.
     func add(_ word: String, role: NodeRole, arrival: Arrival) throws(CommandFailure) {
@@ -90,16 +89,13 @@ struct NodeMembership {
 
     /// The leader has the node; this node's agent may hear of it a moment later.
     private func token(for node: NodeName) throws(CommandFailure) -> String {
-        let deadline = Clock.monotonic() + Self.newsPatience
-        while true {
-            do throws(CommandFailure) {
-                let token: String = try session.query(.token(node: node))
-                return token
-            } catch {
-                guard Clock.monotonic() < deadline else { throw error }
-            }
-            Pause.until(Clock.monotonic() + Self.lookInterval)
+        var token: String?
+        _ = Polling.remainder(after: Self.newsPatience) {
+            token = try? session.query(.token(node: node))
+            return token == nil ? [node] : []
         }
+        if let token { return token }
+        return try session.query(.token(node: node))
     }
 
     /// Stops a node in order, takes it out of the configuration and has its machine forget the cluster.
@@ -143,13 +139,11 @@ struct NodeMembership {
 
     /// Waits until a node is no longer online; an agent of the first release answers a stop before that.
     func waitForEnd(of name: NodeName) throws(CommandFailure) {
-        let deadline = Clock.monotonic() + Self.leavePatience
-        while try session.status().nodes.contains(where: { $0.name == name && $0.state == .online }) {
-            guard Clock.monotonic() < deadline else {
-                let seconds = Self.leavePatience.components.seconds
-                throw CommandFailure(.failed, "\(name) is still running after \(seconds) s; see haven status")
-            }
-            Pause.until(Clock.monotonic() + Self.lookInterval)
+        let online: [NodeName] = try Polling.remainder(after: Self.leavePatience) { () throws(CommandFailure) in
+            try session.status().nodes.filter { $0.name == name && $0.state == .online }.map(\.name)
         }
+        if online.isEmpty { return }
+        let seconds = Self.leavePatience.components.seconds
+        throw CommandFailure(.failed, "\(name) is still running after \(seconds) s; see haven status")
     }
 }

@@ -36,11 +36,11 @@ enum TakeoverLimits {
 /// Bounded waits for a condition.
 enum Polling {
     /// Calls `pending` until it returns nothing or the time is over, and returns its last result.
-    static func remainder(
+    static func remainder<Failure: Error>(
         after limit: Duration,
         every interval: Duration = TakeoverLimits.pollInterval,
-        _ pending: () throws -> [String]
-    ) rethrows -> [String] {
+        _ pending: () throws(Failure) -> [String]
+    ) throws(Failure) -> [String] {
         let deadline: Instant = Clock.monotonic() + limit
         while true {
             let left: [String] = try pending()

@@ -154,3 +154,9 @@ extension GlobalSettings {
         return (root.hasSuffix("/") ? String(root.dropLast()) : root) + path
     }
 }
+
+extension Report {
+    mutating func noteOutsideChroot(_ socket: String, _ line: Directive) {
+        add(.note, line, "outside of HAProxy's chroot the socket is \(socket)", "let the user haven-proxy write to it")
+    }
+}

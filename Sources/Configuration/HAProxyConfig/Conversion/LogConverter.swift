@@ -81,8 +81,7 @@ struct LogConverter {
             draft.report.add(.missing, line, error.text, error.remedy)
             return nil
         }
-        let level: LogTarget.Level = draft.listener.accessLog?.separatesErrors == true ? .err : .info
-        guard target.accepts(level) || target.destination.isSyslog else {
+        guard target.accepts(draft.listener.requestLogLevel) || target.destination.isSyslog else {
             draft.report.add(.note, line, "requests are below its level, and changes of servers are in the journal")
             return nil
         }
@@ -96,8 +95,7 @@ struct LogConverter {
             let outside: String = draft.context.globals.outsideChroot(path)
         {
             target.destination = .socket(path: outside)
-            let reason: String = "outside of HAProxy's chroot the socket is \(target.destination)"
-            draft.report.add(.note, line, reason, "let the user haven-proxy write to it")
+            draft.report.noteOutsideChroot("\(target.destination)", line)
         }
         return target
     }

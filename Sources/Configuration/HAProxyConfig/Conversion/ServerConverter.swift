@@ -79,8 +79,7 @@ struct ServerConverter {
                 draft.report.add(.note, directive, "the socket stays at \(path); under HAProxy it would be \(outside)")
             } else {
                 server.path = outside
-                let reason: String = "outside of HAProxy's chroot the socket is \(outside)"
-                draft.report.add(.note, directive, reason, "let the user haven-proxy write to it")
+                draft.report.noteOutsideChroot(outside, directive)
             }
             return server
         } catch {

@@ -128,7 +128,7 @@ extension CIBImport {
         // IPaddr2 ignores the parameters of the other address family.
         let ignored: [String] = address.family == .v4 ? ["nodad", "preferred_lft"] : ["broadcast", "iflabel"]
         let given: [Pair] = pairs.filter { $0.name != "ip" && !$0.value.isEmpty }
-        let known: [String] = VirtualIP.parameterNames.filter { $0 != "label" }
+        let known: [String] = VirtualIP.agentParameterNames
         for name in known where !ignored.contains(name) {
             guard let pair: Pair = given.last(where: { $0.name == name }) else { continue }
             do throws(VirtualIPParameterError) { try specification.set(parameter: name, to: pair.value) } catch {

@@ -11,6 +11,11 @@ public enum MailAlert {
     /// The option with the name in `EHLO`.
     public static let heloKey: String = "helo"
 
+    /// The envelope's sender and the name in EHLO, with their defaults for a node.
+    public static func identity(_ options: [String: String], on node: String) -> (sender: String, helo: String) {
+        (options[senderKey] ?? "haven@\(node)", options[heloKey] ?? node)
+    }
+
     /// Whether a text is a bare mail address or the name of a local user.
     public static func isAddress(_ text: String) -> Bool { consists(text, of: "@.!#$%&'*+-/=?^_{|}~[]") }
 

@@ -12,9 +12,11 @@ extension VirtualIP {
     /// The parameters beside `ip`.
     ///
     /// Set them in this order: as in IPaddr2, a label in `nic` overrides `iflabel`.
-    public static let parameterNames: [String] = [
+    public static let parameterNames: [String] = agentParameterNames + ["label"]
+    /// Those that IPaddr2 has too.
+    public static let agentParameterNames: [String] = [
         "cidr_netmask", "iflabel", "nic", "broadcast", "preferred_lft", "noprefixroute", "nodad", "arp_interval",
-        "arp_count", "arp_count_refresh", "arp_bg", "label",
+        "arp_count", "arp_count_refresh", "arp_bg",
     ]
 
     /// An address without `cidr_netmask`.

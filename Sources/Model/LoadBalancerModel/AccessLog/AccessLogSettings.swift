@@ -88,3 +88,8 @@ public enum AccessLogLimits {
     /// The length of `log-tag` (RFC 5424 §6).
     public static let tagLength: Int = 48
 }
+
+extension Listener {
+    /// The most severe level at which a request is logged.
+    public var requestLogLevel: LogTarget.Level { accessLog?.separatesErrors == true ? .err : .info }
+}

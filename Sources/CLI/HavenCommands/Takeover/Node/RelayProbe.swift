@@ -18,12 +18,9 @@ enum RelayProbe {
         let name: String = server[..<(colon ?? server.endIndex)].filter { !"[]".contains($0) }
         let port: UInt16 = colon.flatMap { UInt16(server[$0...].dropFirst()) } ?? 25
         guard let address: IPAddress = IPAddress(name) ?? host.resolve(name) else { return "cannot resolve \(name)" }
+        let (sender, helo): (String, String) = MailAlert.identity(options, on: node)
         let commands: [String] =
-            [
-                "EHLO \(options[MailAlert.heloKey] ?? node)",
-                "MAIL FROM:<\(options[MailAlert.senderKey] ?? "haven@\(node)")>",
-            ]
-            + alert.recipients.compactMap(\.value).map { "RCPT TO:<\($0)>" }
+            ["EHLO \(helo)", "MAIL FROM:<\(sender)>"] + alert.recipients.compactMap(\.value).map { "RCPT TO:<\($0)>" }
         let deadline: Instant = Clock.monotonic() + TakeoverLimits.relay
         do {
             let socket: Descriptor = try StreamSocket.connect(to: Endpoint(address: address, port: port))
