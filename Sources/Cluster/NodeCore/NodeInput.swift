@@ -150,6 +150,8 @@ public enum NodeEffect: Sendable {
     case probeAddresses([Resource])
     /// Until then the guard kills no leased process, even if the lease is over.
     case deferKills(until: Instant)
+    /// For the timeline: see `RecoveryEffect.unready`.
+    indirect case unready(ResourceName, Assignment, reason: String)
     /// Run an operation.
     indirect case run(Operation)
     /// End an operation.

@@ -52,6 +52,9 @@ public enum AddressState: Hashable, Sendable {
     /// Nil unless it answers.
     public var ground: Ground? { if case .answering(let ground) = self { ground } else { nil } }
 
+    /// Whether a start that is still queued may add it.
+    public var permitsStart: Bool { if case .overtime? = ground { false } else { ground != nil } }
+
     /// The state that follows an event.
     package func after(_ event: Event, rule: AddressRule) -> AddressState {
         switch (self, event) {
@@ -66,7 +69,8 @@ public enum AddressState: Hashable, Sendable {
             assert(ground == .stop, "a stop ends that a start has replaced")
             return .absent
         case (.silent, .stopped), (.expired, .stopped), (.expired, .missing), (.foreign, .missing): return .absent
-        case (_, .abandoned), (.absent, .managedElsewhere), (.silent, .managedElsewhere): return .foreign
+        case (_, .abandoned), (.absent, .managedElsewhere), (.silent, .managedElsewhere), (.expired, .managedElsewhere):
+            return .foreign
         case (.answering(.claim), .leaseEnded): return self
         case (.answering(.overtime), .leaseEnded):
             assert(rule != .lease, "an address outlasts the lease without a rule")

@@ -74,7 +74,7 @@ struct BanRetries: Sendable {
             )
             let time: Instant = due[subject] ?? round.now + backOff
             due[subject] = round.now < time ? time : nil
-            round.wake(at: max(time, round.now + .nanoseconds(1)))
+            if time > round.now { round.wake(at: time) } else { round.runAgain() }
             guard round.now >= time else { continue }
             retries[subject, default: 0] += 1
             for ban in list { lifted[ban] = round.state.failures[ban.resource]?[ban.node] }

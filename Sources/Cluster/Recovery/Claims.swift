@@ -41,7 +41,8 @@ public struct LocalPresence: Sendable {
             if case .serving? = cell.claim { claimed[name] = cell.resource.virtualAddress }
             if cell.isClaimable {
                 if cell.isDown { absent.insert(name) } else { suspended.insert(name) }
-            } else if [.running, .found, .starting].contains(cell.phase), !cell.isVoid, cell.claim == nil {
+            } else if cell.phase == .running || cell.phase == .starting || cell.isFound, !cell.isVoid, cell.claim == nil
+            {
                 active.insert(name)
                 if cell.resource.isAddress, cell.isRunning { running.insert(name) }
             }

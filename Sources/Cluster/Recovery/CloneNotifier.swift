@@ -137,7 +137,7 @@ struct CloneNotifier: Sendable {
             let listeners: Set<NodeID> = Set(clone.census.listeners.keys)
             guard clone.census.notifies, !listeners.isEmpty else {
                 clone.hasNewPhase = news.phase == .pre
-                round.wake(at: round.now + .nanoseconds(1))
+                round.runAgain()
                 continue
             }
             lastNotification += 1

@@ -68,7 +68,7 @@ extension NodeExecutor {
         if abandonIfDue(&cell, pass.now, into: &effects) || delegatesStop(&cell, &pass) { return }
         // Both only restore what was, so they apply in maintenance too.
         adoptIfOrdered(&cell, &pass)
-        if cell.phase == .found, hasOtherRole(name, cell) {
+        if cell.isFound, hasOtherRole(name, cell) {
             // The probe saw the promoted role that was adopted under another name.
             cell.wasFound = false
             cell.close(.stopped)
@@ -86,7 +86,7 @@ extension NodeExecutor {
             if hasPresentSelf(name, cell) || hasOtherRole(name, cell) {
                 cell.close(.stopped)
                 // The present one may have waited for that, and no operation ends that would have it looked at.
-                _ = pass.isDue(pass.now + .nanoseconds(1))
+                pass.runAgain()
                 return
             }
             check(&cell, .probe, &pass, into: &effects)
@@ -105,9 +105,9 @@ extension NodeExecutor {
             cell.phase = .stopping(.rest)
             stop(&cell, name, pass.now, into: &effects)
         case .stopping:
-            if cell.skipsDemotion, cell.skipDemotion(of: cells[instanceName(of: name)], &pass) { return }
+            if cell.failedProbe.skipsDemotion, cell.skipDemotion(of: cells[instanceName(of: name)], &pass) { return }
             stop(&cell, name, pass.now, into: &effects)
-        case .killing: run(cell.escalatedOperation, &cell, pass.now, into: &effects)
+        case .killing(_, let escalation): run(escalation.operation, &cell, pass.now, into: &effects)
         case .starting: break
         }
     }
@@ -241,7 +241,7 @@ extension NodeExecutor {
         }
         // A silent address that is no longer assigned here only keeps local clients from reaching its holder.
         if cell.isSuspended, sheet != nil, cell.wanted == nil,
-            !(cell.phase == .found ? isTolerated(name) : left.contains(name))
+            !(cell.isFound ? isTolerated(name) : left.contains(name))
         {
             return false
         }

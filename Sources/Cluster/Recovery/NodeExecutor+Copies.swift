@@ -50,7 +50,7 @@ extension NodeExecutor {
         return roles(of: copy).contains { role in
             guard role != name else { return false }
             switch cells[role]?.phase {
-            case .starting, .running, .pausing, .stopping(.restart): return true
+            case .starting, .running, .pausing, .stopping(.restart, _): return true
             default: return false
             }
         }

@@ -72,7 +72,7 @@ extension NodeExecutor {
     ) -> Bool {
         guard !isStopUrgent(cell) else { return false }
         for other in dependents(of: cell) {
-            guard var dependent = cells[other], !dependent.isDown, dependent.phase != .found,
+            guard var dependent = cells[other], !dependent.isDown, !dependent.isFound,
                 !isHandsOff(other, dependent), dependent.phase != .unprobed || !hasFormerSelf(other, dependent)
             else { continue }
             if dependent.awaitsInstanceStop { continue }
@@ -102,7 +102,7 @@ extension NodeExecutor {
         if let instance { cells[name] = instance }
         // This pass may have passed the instance, which can also end without an operation.
         let hasChanged: Bool = instance?.phase != before || role.isDown
-        _ = pass.isDue(pass.now + (hasChanged ? .nanoseconds(1) : CoreTimes.reportInterval))
+        if hasChanged { pass.runAgain() } else { _ = pass.isDue(pass.now + CoreTimes.reportInterval) }
         return role.awaitsInstanceStop
     }
 

@@ -37,7 +37,9 @@ extension NodeExecutor {
         if faults.ignoreLeaseEnd { return lease.forget() }
         let end: Instant = lease.end(now: now, mayRetain: !leaving)
         suspendAddresses(into: &effects)
-        for name in names where cells[name]?.phase == .found { cells[name]?.adoptableUntil = end + lease.retention }
+        for name in names where cells[name]?.isFound == true {
+            cells[name]?.phase = .found(adoptableUntil: end + lease.retention)
+        }
         voidUnlessKept(into: &effects)
         if lease.hasOverrun { reviewAfterOverrun() }
     }
@@ -92,7 +94,7 @@ extension NodeExecutor {
         cell.wanted = nil
         cell.isVoid = !cell.isDown && cell.phase != .unprobed
         if case .pausing = cell.phase { cell.close(.stopped) }
-        if let operation = cell.operation, !operation.isCancelled, operation.kind.isCutShort {
+        if let operation = cell.operation, !operation.isCancelled, !operation.isClaim, operation.kind.isCutShort {
             cell.operation?.isCancelled = true
             effects.append(.cancel(operation: operation.id))
         }

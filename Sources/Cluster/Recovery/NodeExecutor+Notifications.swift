@@ -53,7 +53,7 @@ extension NodeExecutor {
     /// Whether a unit's stop may begin, so that checks and notifications yield to it.
     func isStopDue(_ cell: ResourceCell) -> Bool {
         // A role that awaits adoption would cancel the instance's monitor for ever, and starve the other roles' probes.
-        guard cell.isStopping else { return cell.isLeaving && (cell.phase != .found || cell.isVoid) }
+        guard cell.isStopping else { return cell.isLeaving && (!cell.isFound || cell.isVoid) }
         return !cell.endsWithInstance
             && LocalInstance(cell, self).map { needsPermit($0) } != true
     }

@@ -7,10 +7,10 @@ extension NodeExecutor {
     public func notifyState(of name: ResourceName, now: Instant) -> NotifyState? {
         guard let cell: ResourceCell = cells[name], !isHandsOff(name, cell) else { return nil }
         // A script may need the address, which a probe finds once the claim has added it.
-        if claims.addresses.contains(name) { return cell.phase == .found || cell.phase == .running ? .master : nil }
+        if claims.addresses.contains(name) { return cell.isFound || cell.phase == .running ? .master : nil }
         switch cell.phase {
         // The kernel drops the routes of an address with it, so the master's commands must run again.
-        case .stopping(.restart) where cell.resource.isAddress: return .backup
+        case .stopping(.restart, _) where cell.resource.isAddress: return .backup
         case .running where cell.isSuspended:
             return lease.endedAt.flatMap { now >= $0 + CoreTimes.toleratedSuspension ? .fault : nil }
         case .running: return cell.isRunning ? .master : .fault

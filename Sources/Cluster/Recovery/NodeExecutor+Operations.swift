@@ -14,7 +14,7 @@ extension NodeExecutor {
         now: Instant
     ) -> Bool {
         guard var cell = cells[resource], let running = cell.operation, running.id == operation else { return false }
-        (cell.operation, cell.hasExited) = (nil, false)
+        (cell.operation, cell.failedProbe.hasExited) = (nil, false)
         switch (cell.phase, running.kind) {
         case _ where running.isClaim: cell.endClaimOperation(running.kind, outcome)
         case (_, .notify): cell.endNotification(outcome)
@@ -37,12 +37,13 @@ extension NodeExecutor {
             } else if !demotes(&cell, outcome, now: now) {
                 endMonitor(&cell, outcome, now: now)
             }
-        case (.stopping(let after), .stop) where running.isAborted && outcome == .cancelled:
+        case (.stopping(let after, _), .stop) where running.isAborted && outcome == .cancelled:
             // Otherwise the stop runs again.
             if after == .rest, cell.isWanted, !running.isCancelled { (cell.phase, cell.isCheckDue) = (.running, true) }
         case (.stopping, .stop) where isAbandoned(cell): cell.finishStop(.rest, now: now)
-        case (.stopping(let after), .stop): cell.endStop(outcome, after, now: now)
-        case (.killing(let after), cell.escalatedOperation): cell.escalate(outcome, after, faults, now: now)
+        case (.stopping(let after, _), .stop): cell.endStop(outcome, after, now: now)
+        case (.killing(_, let escalation), let kind) where kind == escalation.operation:
+            cell.escalate(outcome, faults, now: now)
         case (.unknown, .probe) where outcome == .notRunning:
             cell.finishStop(.rest, now: now)
             cell.isProbeDue = isSuperseded(cell)
@@ -122,7 +123,7 @@ extension NodeExecutor {
             cell.reason = String(reason.prefix(RecoveryLimits.longestReason))
             cell.phase = .stopping(.rest)
         case .timedOut, .cancelled: cell.phase = .stopping(.rest)
-        case .exited: (cell.phase, cell.hasExited) = (.stopping(.rest), true)
+        case .exited: cell.phase = .stopping(.rest, .init(hasExited: true))
         }
         if cell.isStopping, isSuperseded(cell) { cell.isProbeDue = true }
     }

@@ -58,7 +58,7 @@ extension NodeExecutor {
 
     /// A probe that failed in maintenance must not stop a service that a new probe would find healthy.
     private mutating func repeatFailedProbe(of name: ResourceName) {
-        guard var cell: ResourceCell = cells[name], cell.phase == .stopping(.rest), cell.operation == nil,
+        guard var cell: ResourceCell = cells[name], case .stopping(.rest, _) = cell.phase, cell.operation == nil,
             cell.epoch <= cell.floor, cell.failedStops == 0, !cell.wasFound, !cell.isVoid
         else { return }
         cell.resource = configuration?.resource(named: name) ?? cell.resource
@@ -89,7 +89,7 @@ extension NodeExecutor {
     ) -> Bool {
         let name: ResourceName = cell.resource.name
         // What is unmanaged was stopped by its operator.
-        if cell.hasExited, cell.isStopping, isHandsOff(name, cell) { cell.close(.stopped) }
+        if cell.failedProbe.hasExited, isHandsOff(name, cell) { cell.close(.stopped) }
         if cell.isRefreshed, case .unknown = cell.phase {
             if !isAgentBusy(cell, into: &effects) { check(&cell, .probe, &pass, into: &effects) }
             cell.isRefreshed = cell.operation == nil

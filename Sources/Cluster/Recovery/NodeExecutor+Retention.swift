@@ -76,12 +76,11 @@ extension NodeExecutor {
         (cell.wasFound, cell.isNew) = (true, false)
         let survives: Bool = lease.retention > .zero && (cell.resource.isAddress || !isGuarded(cell.resource.name))
         guard survives || isReturning || probesDecide && lease.isHeld else {
-            cell.phase = cell.resource.multipleActive == .block ? .found : .stopping(.rest)
+            cell.phase = cell.resource.multipleActive == .block ? .found(adoptableUntil: nil) : .stopping(.rest)
             return
         }
-        cell.phase = .found
+        cell.phase = .found(adoptableUntil: now + lease.retention)
         cell.startedBy = probe
-        cell.adoptableUntil = now + lease.retention
         guard cell.resource.isAddress else { return }
         cell.isSuspended = true
         lease.retainAddresses(now: now)
@@ -95,33 +94,34 @@ extension NodeExecutor {
 
     /// Whether a resource that was found running waits for the leader's decision.
     func awaitsDecision(on cell: inout ResourceCell, _ pass: inout Pass) -> Bool {
+        guard case .found(var adoptableUntil) = cell.phase else { return false }
         if sheet != nil { return isTolerated(cell.resource.name) }
-        if claims.addresses.contains(cell.resource.name) { return cell.adoptableUntil != nil }
+        if claims.addresses.contains(cell.resource.name) { return adoptableUntil != nil }
         if isReturning || cell.resource.multipleActive == .block && !cell.isSuspended { return true }
         let needsQuorum: Bool = needsLease(cell.resource.name) || configuration?.properties.withoutQuorum == .stop
-        if probesDecide, !needsQuorum { return cell.adoptableUntil != nil }
+        if probesDecide, !needsQuorum { return adoptableUntil != nil }
         // There is no lease, and so no sheet, before the last probe has ended.
-        if !probed { cell.adoptableUntil = pass.now + lease.retention }
-        return cell.adoptableUntil.map { !pass.isDue($0) } ?? false
+        if !probed { adoptableUntil = pass.now + lease.retention }
+        cell.phase = .found(adoptableUntil: adoptableUntil)
+        return adoptableUntil.map { !pass.isDue($0) } ?? false
     }
 
     /// Takes over a resource that was found running, if the sheet says so.
     mutating func adoptIfOrdered(_ cell: inout ResourceCell, _ pass: inout Pass) {
-        guard cell.phase == .found || cell.phase == .stopped, cell.isWanted, let epoch = cell.wanted, !leaving,
+        guard cell.isFound || cell.phase == .stopped, cell.isWanted, let epoch = cell.wanted, !leaving,
             let sheet,
             version >= sheet.version, sheet.adopt?.contains(cell.resource.name) == true
         else { return }
-        guard cell.phase == .found else {
+        guard cell.isFound else {
             // It has ended since its probe. The leader has not checked any constraint for a start.
             guard sheet.probes != nil else { return }
             (cell.epoch, cell.failures) = (epoch, 0)
             return cell.close(.stopped)
         }
-        let now: Instant = pass.now
         // No operation ends that would advance the units that wait for this one.
-        _ = pass.isDue(now + .nanoseconds(1))
+        pass.runAgain()
         markGaps(below: cell.resource)
-        cell.adopt(under: epoch, now: now)
+        cell.adopt(under: epoch, now: pass.now)
     }
 
     func mayBeClaimedElsewhere(_ cell: ResourceCell) -> Bool {

@@ -65,7 +65,7 @@ extension NodeExecutor {
             guard let cell: ResourceCell = cells[other], cell.isLeaving, !isHandsOff(other, cell) else { return false }
             if cell.awaitsInstanceStop, UnitName.configured(other) == UnitName.configured(name) { return false }
             let mayBeLeft: Bool = sheet == nil ? cell.resource.multipleActive == .block : isTolerated(other)
-            return cell.phase != .found || cell.isVoid || leaving || !mayBeLeft
+            return !cell.isFound || cell.isVoid || leaving || !mayBeLeft
         }
     }
 

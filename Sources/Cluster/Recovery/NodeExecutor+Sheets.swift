@@ -36,10 +36,10 @@ extension NodeExecutor {
             changed = true
         }
         let awaited = Set((new.leave ?? []) + (new.adopt ?? []))
-        for name in names where cells[name]?.phase == .found {
+        for name in names where cells[name]?.isFound == true {
             guard new.probes?.stop.contains(name) ?? !awaited.contains(name) else { continue }
-            changed = changed || cells[name]?.adoptableUntil != nil
-            cells[name]?.adoptableUntil = nil
+            changed = changed || cells[name]?.phase != .found(adoptableUntil: nil)
+            cells[name]?.phase = .found(adoptableUntil: nil)
         }
         // A node that cannot write its log never learns that a maintenance has ended; the leader knows.
         for name in names where new.version > version && orders[name] == nil && circumstances.storageFault != nil {

@@ -52,6 +52,9 @@ struct Pass {
         isDue(urgentUntil) && (stopSlots.count < ExecutorLimits.concurrentStops || isDue(stopSlots.min() ?? now))
     }
 
+    /// Asks for another pass as soon as this one has ended.
+    mutating func runAgain() { _ = isDue(now + .nanoseconds(1)) }
+
     /// Whether that moment has come; if not, asks for another look then.
     mutating func isDue(_ time: Instant) -> Bool {
         if now >= time { return true }

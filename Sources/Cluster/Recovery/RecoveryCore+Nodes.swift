@@ -127,10 +127,26 @@ extension RecoveryCore {
             situation = input
             Self.springPlantedTrap(in: input)
             let next: PlacementPlan = PlacementPlan(for: input, graph, sequence)
-            if plan.map(next.reverses) != true { (plan, plansMade) = (next, plansMade + 1) }
+            if plan.map(next.reverses) != true {
+                (plan, plansMade) = (next, plansMade + 1)
+                reportUnreadyHolders(in: next, &round)
+            }
         }
         round.conditions += (plan?.avoided ?? []).map(RecoveryNotice.flapping)
         if let plan { banRetries.review(plan, graph, &round) }
+    }
+
+    private func reportUnreadyHolders(in plan: PlacementPlan, _ round: inout Round) {
+        let leaving: [ResourceName: Assignment] = round.state.assignments.filter {
+            plan.input.current[$0]?.node == $1.node && plan.node(of: $0) ?? $1.node != $1.node
+        }
+        guard !leaving.isEmpty, let ranking: ReadinessRanking = ReadinessRanking(plan.input) else { return }
+        for (unit, given) in leaving.sorted(by: { $0.key < $1.key }) {
+            let reason: String? = plan.node(of: unit).flatMap {
+                ranking.fault(thatMoves: unit, from: given.node, to: $0)
+            }
+            if let reason { round.effects.append(.unready(unit, given, reason: reason)) }
+        }
     }
 
     /// Passes a node's health to the flap damper.

@@ -90,7 +90,9 @@ extension RecoveryCore {
                 if !isAtHome(given, node) || withdrawals.contains(unit, given) { return .stop }
             } else if activity(of: unit, given, &round) != nil {
                 // A claimed address serves clients until its former node is known to.
-                let isServed: Bool = isHeard(given.node, state) && report(of: unit, on: given.node)?.isServing == true
+                // Without a lease, its report may predate a hang.
+                let isServed: Bool =
+                    nodes[given.node]?.holdsLease == true && report(of: unit, on: given.node)?.isServing == true
                 if resource.isAddress, state.configuration.properties.lastNodeServes == true, !isServed { return .wait }
                 // An address that was removed by hand is still stopped on its former node.
                 let isReleasing: Bool = resource.isAddress && report(of: unit, on: given.node)?.state == .stopping

@@ -225,7 +225,7 @@ public struct RecoveryCore: Sendable {
     private mutating func takeForCommitted(_ round: inout Round) {
         for case .propose(.assign(let batch)) in round.effects {
             _ = state?.apply(Command(change: .assign(batch), proposedAt: 0))
-            round.wake(at: round.now + .nanoseconds(1))
+            round.runAgain()
         }
     }
 
@@ -289,6 +289,9 @@ struct Round {
         self.state = state
         self.now = now
     }
+
+    /// Asks for another round as soon as this one has ended.
+    mutating func runAgain() { wake(at: now + .nanoseconds(1)) }
 
     /// Asks for another round then; a moment that has passed asks for nothing.
     mutating func wake(at time: Instant) {

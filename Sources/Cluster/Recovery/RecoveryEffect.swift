@@ -20,6 +20,8 @@ public enum RecoveryEffect: Hashable, Sendable {
     case stepDown(StepDownReason)
     /// Tell the operator.
     case notice(RecoveryNotice)
+    /// A new plan moves a unit for this fault of its node; only the leader knows that no other node shares it.
+    case unready(ResourceName, Assignment, reason: String)
 }
 
 /// Why a leader should hand over.

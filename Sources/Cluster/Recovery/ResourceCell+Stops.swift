@@ -5,28 +5,9 @@ import Timing
 
 /// What follows a stop or a demotion (docs/internals/safety.md#proof-of-a-stop).
 extension ResourceCell {
-    /// The next step after a failed stop or demotion.
-    enum Escalation: Hashable, Sendable {
-        /// A promoted role ends with the stop of its instance; `isGone` if the demotion answered "not running".
-        case instanceStop(isGone: Bool)
-        case kill
-        case probe
-        /// Only an OCF agent knows what its resource has besides processes, so its stop must succeed.
-        case secondStop
-    }
-
     /// Whether it is a promoted role that the stop of its instance must not wait for.
     var awaitsInstanceStop: Bool {
-        if case .killing = phase, case .instanceStop = escalation { true } else { false }
-    }
-
-    /// The operation that is due in the phase `killing`.
-    var escalatedOperation: OperationKind {
-        switch escalation {
-        case .instanceStop, .kill: .kill
-        case .probe: .probe
-        case .secondStop: .stop
-        }
+        if case .killing(_, .instanceStop) = phase { true } else { false }
     }
 
     private var isPromotion: Bool { resource.copy?.isPromotion == true }
@@ -54,7 +35,7 @@ extension ResourceCell {
 
     mutating func endStop(_ outcome: OperationOutcome, _ after: AfterStop, now: Instant) {
         switch outcome {
-        case .notRunning where isPromotion: (phase, escalation) = (.killing(after), .instanceStop(isGone: true))
+        case .notRunning where isPromotion: phase = .killing(after, .instanceStop(isGone: true))
         case .succeeded, .notRunning: finishStop(after, now: now)
         case .failed, .failedPromoted, .obstructed, .timedOut, .timedOutWithReason, .cancelled, .exited:
             let failure: OperationFailure = OperationFailure(.stop, outcome)
@@ -75,16 +56,17 @@ extension ResourceCell {
             return leaveInDoubt(now: now)
         }
         if isPromotion, failedStops == 0 { fail(reason, onFail?.response ?? remainingResponse) }
-        (phase, escalation) = (.killing(after), isPromotion ? .instanceStop(isGone: false) : .kill)
+        phase = .killing(after, isPromotion ? .instanceStop(isGone: false) : .kill)
     }
 
-    /// Takes the result of `escalatedOperation`.
-    mutating func escalate(_ outcome: OperationOutcome, _ after: AfterStop, _ faults: RecoveryFaults, now: Instant) {
+    /// Takes the result of the operation of an escalation.
+    mutating func escalate(_ outcome: OperationOutcome, _ faults: RecoveryFaults, now: Instant) {
+        guard case .killing(let after, let escalation) = phase else { return }
         // For the other classes the kill is a stop of Haven's own, and the probe reads the real state.
         let hasAgent: Bool = if case .ocf = resource.kind { true } else { false }
         switch (escalation, outcome) {
-        case (.kill, _) where outcome == .succeeded || !hasAgent: escalation = .probe
-        case (.probe, .notRunning) where hasAgent && !faults.trustProbeAfterKill: escalation = .secondStop
+        case (.kill, _) where outcome == .succeeded || !hasAgent: phase = .killing(after, .probe)
+        case (.probe, .notRunning) where hasAgent && !faults.trustProbeAfterKill: phase = .killing(after, .secondStop)
         case (.probe, .notRunning), (.secondStop, .succeeded):
             if failedStops == 0, !isPromotion, !faults.hideKill { fail("\(reason); it was killed", remainingResponse) }
             finishStop(after, now: now)
@@ -96,19 +78,20 @@ extension ResourceCell {
 
     /// Has the instance of this promoted role stop; nil stands for one that cannot, so that the role is killed.
     mutating func delegateStop(to instance: inout ResourceCell?, now: Instant) {
-        guard case .killing(let after) = phase, case .instanceStop(let isGone) = escalation else { return }
+        guard case .killing(let after, .instanceStop(let isGone)) = phase else { return }
         switch instance?.phase {
         case .running: instance?.phase = .stopping(.restart)
         case .found: instance?.phase = .stopping(.rest)
         case .unprobed, .starting, .stopping, .killing: break
         case .unknown: if instance?.resource.blocksAfterFailedStop == false { failedStops = max(failedStops, 1) }
-        case .stopped, .failed, .pausing, nil: if isGone { finishStop(after, now: now) } else { escalation = .kill }
+        case .stopped, .failed, .pausing, nil:
+            if isGone { finishStop(after, now: now) } else { phase = .killing(after, .kill) }
         }
     }
 
     /// Ends a promoted role that has waited for this.
     mutating func instanceHasStopped(now: Instant) {
-        if awaitsInstanceStop, case .killing(let after) = phase { finishStop(after, now: now) }
+        if case .killing(let after, .instanceStop) = phase { finishStop(after, now: now) }
     }
 
     /// Counts a failed stop, and schedules its repetition.

@@ -8,7 +8,7 @@ struct ResourceCell: Sendable {
     /// The resource as it was started last, or as it would be started.
     @Indirect var resource: Resource
     /// What the executor knows of it.
-    var phase = Phase.unprobed
+    var phase: Phase = .unprobed { didSet { phase.assertFollows(oldValue) } }
     /// The operation that runs; every resource has one at most.
     var operation: RunningOperation?
     /// The epoch under which it was started last; 0 for what was found running.
@@ -24,8 +24,6 @@ struct ResourceCell: Sendable {
     /// Whether it is an address that is configured, and has no valid instruction.
     var isSuspended: Bool = false
     var claim: Claim?
-    /// Until when it waits for a sheet after it was found running.
-    var adoptableUntil: Instant?
     /// Whether it is monitored at once, whatever its interval.
     var isCheckDue: Bool = false
     /// Whether a probe was requested and has not begun.
@@ -62,14 +60,8 @@ struct ResourceCell: Sendable {
     var recheckFrom: Instant?
     /// Stops that failed in a row.
     var failedStops = 0
-    /// Whether it is a promoted role whose probe has failed without reporting that role.
-    var skipsDemotion: Bool = false
-    /// The next step in the phase `killing`.
-    var escalation: Escalation = .kill
     /// Whether a probe was requested after its stop had failed: an operator may have stopped it by hand.
     var isRefreshed: Bool = false
-    /// Whether its stop is due only because its probe ended with `exited`.
-    var hasExited: Bool = false
     /// The resource with new parameters that its agent was asked to take while it runs; nil where nobody asked.
     @Indirect var offered: Resource?
     /// What the agent is being told, or was told last.
@@ -78,40 +70,6 @@ struct ResourceCell: Sendable {
     var heard: Hearing?
 
     init(resource: Resource) { self.resource = resource }
-
-    /// What is known of a resource.
-    enum Phase: Hashable, Sendable {
-        /// Not looked at since the agent started.
-        case unprobed
-        /// It was found running, and the leader says whether it is left alone.
-        case found
-        /// Verified not running.
-        case stopped
-        /// Stopped after a failure that this node does not repair by itself.
-        case failed
-        /// A start is under way.
-        case starting
-        /// Stopped, to be started again under the same epoch then.
-        case pausing(until: Instant)
-        /// It runs.
-        case running
-        /// A stop is under way.
-        case stopping(AfterStop)
-        /// Its stop failed, and `escalation` is due.
-        case killing(AfterStop)
-        /// Whether it runs is not known; its stop is tried again then.
-        case unknown(retryAt: Instant)
-    }
-
-    /// What follows a stop.
-    enum AfterStop: Hashable, Sendable {
-        /// Nothing: the stop was wanted.
-        case rest
-        /// The leader decides: a start failed.
-        case fail
-        /// A start under the same epoch, if that is still wanted.
-        case restart
-    }
 
     /// What came of a notification.
     struct Hearing: Hashable, Sendable {
@@ -150,7 +108,7 @@ struct ResourceCell: Sendable {
     /// Whether its reported state is unverified; a start or stop that is under way counts as active anyway.
     var awaitsProbe: Bool {
         phase == .unprobed
-            || (isProbeDue || operation?.isRequestedProbe == true) && (isDown || phase == .running || phase == .found)
+            || (isProbeDue || operation?.isRequestedProbe == true) && (isDown || phase == .running || isFound)
     }
 
     /// Whether its dependents may start.
@@ -246,14 +204,6 @@ struct ResourceCell: Sendable {
         phase = .stopping(.restart)
     }
 
-    /// Whether nothing of it is left here.
-    var isDown: Bool {
-        switch phase {
-        case .stopped, .failed, .pausing: true
-        case .unprobed, .found, .starting, .running, .stopping, .killing, .unknown: false
-        }
-    }
-
     /// How its state is told to the leader; nil while it is not known.
     var reportedState: ResourceRunState? {
         switch phase {
@@ -264,7 +214,7 @@ struct ResourceCell: Sendable {
         case .running, .found: hasFailedStart ? .starting : .running
         // A stop that failed leaves it in doubt until one succeeds.
         case .stopping where failedStops > 0, .killing where failedStops > 0: .unknown
-        case .stopping(.restart): isWanted ? .starting : .stopping
+        case .stopping(.restart, _): isWanted ? .starting : .stopping
         case .stopping, .killing: .stopping
         case .unknown: .unknown
         }
@@ -273,19 +223,10 @@ struct ResourceCell: Sendable {
     /// Whether it is about to be stopped or being stopped for good.
     var isLeaving: Bool { !isDown && phase != .unprobed && !isWanted }
 
-    /// Whether it is being stopped, for good or to be started again.
-    var isStopping: Bool {
-        switch phase {
-        case .stopping, .killing: true
-        default: false
-        }
-    }
-
     /// The number of the epoch is over: nothing is ever started under it here again.
     mutating func close(_ phase: Phase) {
         self.phase = phase
         floor = max(floor, epoch)
-        (hasExited, skipsDemotion) = (false, false)
         (isVoid, isSuspended, needsRestart, hasFailedStart) = (false, false, false, false)
         runningSince = nil
         nextMonitorAt = nil

@@ -20,12 +20,12 @@ struct RoleRecovery {
         let name: ResourceName = before.resource.name
         guard let cell: ResourceCell = cells[name] else { return }
         if name == instance { return applyToRoles(of: cell, &cells) }
-        cells[name]?.skipsDemotion = false
+        cells[name]?.failedProbe.skipsDemotion = false
         guard cell.isStopping, !before.isStopping else { return }
         if before.operation?.kind == .probe {
             // A probe cannot tell several roles apart, and one demotion ends them all.
             let isCovered: Bool = roles.contains { $0 != name && cells[$0]?.isStopping == true }
-            cells[name]?.skipsDemotion = !cell.wasFound && (!isPromoted || isCovered)
+            cells[name]?.failedProbe.skipsDemotion = !cell.wasFound && (!isPromoted || isCovered)
             return
         }
         let policy: OnFail = before.phase == .starting ? cell.resource.onStartFailure ?? .restart : onFail
@@ -58,16 +58,16 @@ struct RoleRecovery {
 
 extension ResourceCell {
     /// Whether it is a promoted role that counts as active until its instance has stopped, and gets no demotion.
-    var endsWithInstance: Bool { awaitsInstanceStop || skipsDemotion && isStopping }
+    var endsWithInstance: Bool { awaitsInstanceStop || failedProbe.skipsDemotion }
 
     /// Leaves a role whose probe has failed to the stop of its instance; false if it is demoted after all.
     mutating func skipDemotion(of instance: ResourceCell?, _ pass: inout Pass) -> Bool {
         if instance?.awaitsProbe == true, !isVoid { return true }
-        skipsDemotion = false
+        failedProbe.skipsDemotion = false
         guard instance?.isStopping == true else { return false }
-        (phase, escalation) = (.killing(.rest), .instanceStop(isGone: false))
+        phase = .killing(.rest, .instanceStop(isGone: false))
         // This pass may have passed the instance.
-        _ = pass.isDue(pass.now + .nanoseconds(1))
+        pass.runAgain()
         return true
     }
 }

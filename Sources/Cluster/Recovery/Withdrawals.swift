@@ -115,7 +115,7 @@ struct Withdrawals: Sendable {
             else { continue }
             entries[unit]?.sheet = sent.sheet.sequence
             // Withdrawn before it was ever sent: no answer will come that tells what is known already.
-            if sent.answered { round.wake(at: round.now + .nanoseconds(1)) }
+            if sent.answered { round.runAgain() }
         }
     }
 

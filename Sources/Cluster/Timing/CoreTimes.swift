@@ -145,8 +145,8 @@ public enum CoreTimes {
     public static let heardElsewherePatience: Duration = .seconds(7)
     /// How long beyond the lease the guard keeps an address with the rule `silence` answering.
     public static let toleratedPause: Duration = .milliseconds(3200)
-    /// How long such an address answers after a renewal by the guard, and so after the whole host has hung.
-    public static let overtimeRenewal: Duration = .milliseconds(440)
+    /// How long an address answers after a renewal by a claim or by the guard, and so after its whole host has hung.
+    public static let addressRenewal: Duration = .milliseconds(440)
     /// The longest interval between evaluations of date rules, because the clock may have been set.
     public static let dateInterval: Duration = .seconds(60)
 
@@ -157,8 +157,6 @@ public enum CoreTimes {
 
     // MARK: AddressClaims
 
-    /// How long the kernel serves claims without a renewal, apart from the tolerated pause.
-    public static let claimLifetime: Duration = .milliseconds(360)
     /// The interval of monitors, and the pause after a failure.
     public static let claimMonitorInterval: Duration = .seconds(1)
     /// How long claims outlast the return of a quorum, for its leader to decide about them.

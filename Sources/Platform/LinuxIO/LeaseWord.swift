@@ -92,6 +92,6 @@ public final class LeaseWord: Sendable {
         set { page[5].store(newValue.nanoseconds, ordering: .releasing) }
     }
 
-    /// When connections to virtual IPs must end: the later of `end` and `retention`.
-    public var connectionsEnd: Instant { max(end ?? .zero, retention ?? .zero) }
+    /// When connections to virtual IPs must end: the latest of `end`, `retention` and `overtimeEnd`.
+    public var connectionsEnd: Instant { max(end ?? .zero, retention ?? .zero, overtimeEnd) }
 }

@@ -124,7 +124,7 @@ public struct NodeGuard: ~Copyable {
 
     /// Covers a pause of the agent; when the whole host hangs, the timer ends and another node takes the addresses.
     private func prolongOvertime(now: Instant) {
-        let renewal: Duration = CoreTimes.overtimeRenewal
+        let renewal: Duration = CoreTimes.addressRenewal
         // An earlier renewal would shorten the timer of a long lease.
         guard now + renewal * 2 >= word.claimsEnd, now + renewal <= word.overtimeEnd else { return }
         // A lost renewal can only end the timer early.

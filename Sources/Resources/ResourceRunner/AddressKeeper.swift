@@ -42,7 +42,7 @@ public final class AddressKeeper: Sendable {
     ) throws(SystemError) {
         let kernel: KernelSide
         do throws(SystemError) {
-            let lease: AddressLease = try AddressLease(overtime: CoreTimes.overtimeRenewal)
+            let lease: AddressLease = try AddressLease(overtime: CoreTimes.addressRenewal)
             formerAddresses = lease.inherited
             let exempt: LeaseExemptions = lease.exempt
             inherited = exempt.all.reduce(into: [:]) { $0[$1] = exempt.untimed.contains($1) ? .fence : .silence }
@@ -87,6 +87,11 @@ public final class AddressKeeper: Sendable {
             return true
         }
         if isNew { nudge() }
+    }
+
+    /// Bounds the overtime while the kernel takes no tables, in which an address may have fallen silent.
+    public var latestOvertimeEnd: Instant {
+        kernel.change { $0.writtenAt } + CoreTimes.longestLease + CoreTimes.toleratedPause
     }
 
     /// What keeps the kernel from taking renewals; nil when nothing does.
@@ -140,6 +145,7 @@ private final class KernelSide: Sendable {
         var isWhole = false
         var version: UInt64 = 1
         var trouble: String?
+        var writtenAt: Instant = Clock.monotonic()
         var hasEnded = false
     }
 
@@ -186,6 +192,7 @@ private final class KernelSide: Sendable {
                 // One that came too late though there is time left is tried again.
                 let isLate: Bool = !wish.held.isEmpty && wish.end.map { kernel.lease.needsRenewal(until: $0) } == true
                 kernel.end = isLate ? nil : wish.end
+                change { $0.writtenAt = Clock.monotonic() }
                 tell(nil)
                 if kernel.lease.rebuilds > kernel.rebuilds {
                     kernel.rebuilds = kernel.lease.rebuilds

@@ -268,7 +268,7 @@ final class AddressOperations {
     ) throws(SystemError) -> Bool {
         if virtual.address.family == .v4 { network.keepSecondaries(on: binding.link) }
         try network.add(binding.address, settings(for: virtual, at: binding, in: snapshot))
-        if gate.allows(virtual.address) { return true }
+        if gate.allows(virtual.address) || keeper?.holds(virtual.address) == true { return true }
         try withdraw(virtual.address)
         return false
     }

@@ -137,7 +137,7 @@ struct ReplayCluster {
                 elect(next.id)
             }
         case .readPower(let query, _): tell(.powerRead(query, isOff: true))
-        case .denyLease, .notice, .withdrawFence: break
+        case .denyLease, .notice, .withdrawFence, .unready: break
         }
     }
 }

@@ -24,9 +24,9 @@ struct CoreTimesTests {
     func `Claims survive a tolerated pause, and lost probes`() {
         #expect(CoreTimes.toleratedPause > .seconds(3) + CoreTimes.probeInterval)
         #expect(
-            CoreTimes.longestBlindness > CoreTimes.toleratedPause + CoreTimes.claimLifetime + CoreTimes.probeInterval
+            CoreTimes.longestBlindness > CoreTimes.toleratedPause + CoreTimes.addressRenewal + CoreTimes.probeInterval
         )
-        #expect(min(CoreTimes.claimLifetime, CoreTimes.probeLifetime) > CoreTimes.probeInterval * 3)
+        #expect(min(CoreTimes.addressRenewal, CoreTimes.probeLifetime) > CoreTimes.probeInterval * 3)
         #expect(CoreTimes.replayWait < CoreTimes.quorumWait && CoreTimes.quorumWait < CoreTimes.peerWait)
         // The guard must not remove an address that lingers after a pause.
         #expect(CoreTimes.toleratedPause * 2 < GraceTimes.immediate.noQuorumTimeout)

@@ -48,7 +48,7 @@ struct KeeperTests {
     private func apply(_ state: AddressState? = .answering(.instruction), until end: Instant?) throws {
         var table = AddressTable()
         (table.states[address], table.timerEnd) = (state, end)
-        stand.runner.gate.bar(table.addresses { $0.ground == nil })
+        stand.runner.gate.bar(table.addresses { !$0.permitsStart })
         try keeper.apply(table)
     }
 
@@ -143,12 +143,11 @@ struct KeeperTests {
         #expect(try await isHeld())
     }
 
-    @Test
-    func `An address that is not allowed any more is not admitted`() async throws {
-        try apply(.silent, until: Self.inTenSeconds())
+    @Test(arguments: [AddressState.silent, .answering(.overtime(until: nil))])
+    func `A start that the end of its lease has overtaken is cancelled`(state: AddressState) async throws {
+        try apply(state, until: Self.inTenSeconds())
         #expect(try await stand.run(.start, vip) == .cancelled)
         #expect(try await !isHere())
-        #expect(!keeper.holds(address))
     }
 
     @Test

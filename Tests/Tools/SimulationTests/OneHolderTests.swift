@@ -114,6 +114,18 @@ struct OneHolderTests {
     }
 
     @Test
+    func `A disabled address in maintenance outlasts a restart of its agent`() throws {
+        var site = try Site.unfenced(nodes: 3, lastNode: true)
+        site.cluster.configure { $0.properties.maintenanceMode = true }
+        try site.run(1)
+        site.cluster.configure { $0.resources[0].enabled = false }
+        try site.run(1)
+        site.cluster.killAgent(site.holder)
+        site.cluster.startAgent(site.holder)
+        #expect(try site.serves(on: site.holder, for: 20))
+    }
+
+    @Test
     func `An address for some nodes ends with their leases`() throws {
         var site = try sharing(maximum: 2)
         #expect(sharers(site.cluster).count == 2)

@@ -119,7 +119,7 @@ struct AddressClaims: Sendable {
         guard facts.usesClaims, now < probesUntil else { return [] }
         // A learner claims nothing, but an address in overtime must yield like any other.
         if isLastNode, !facts.isLearner || facts.isInOvertime || !facts.local.awaited.isEmpty {
-            deadline = network.probe(configuration, now: now, into: &effects)
+            deadline = network.probe(facts, now: now, into: &effects)
         }
         if facts.isLearner { return [] }
         let waited: Duration = now - (outage?.since ?? now)

@@ -94,13 +94,15 @@ struct NetworkEvidence: Sendable {
 
     /// Sends the next probe if it is due, and returns when the one after it is.
     mutating func probe(
-        _ configuration: ClusterConfiguration,
+        _ facts: ClaimFacts,
         now: Instant,
         into effects: inout [NodeEffect]
     ) -> Instant {
         guard now >= nextProbe else { return nextProbe }
         nextProbe = now + CoreTimes.probeInterval
-        let probed: [Resource] = configuration.resources.filter { $0.isClaimable && $0.enabled }
+        let probed: [Resource] = facts.state.configuration.resources.filter {
+            $0.isClaimable && ($0.enabled || facts.local.awaited.contains($0.name))
+        }
         undecided = probed.reduce(into: [:]) { $0[$1.name] = undecided[$1.name] ?? 0 }
         effects.append(.probeAddresses(probed))
         return nextProbe

@@ -26,6 +26,7 @@ struct LocalAddresses: Sendable {
     private var stops: [IPAddress: UInt64] = [:]
     private var published: AddressTable?
 
+    var isAnswering: Bool { table.states.values.contains { $0.ground != nil } }
     /// Whether another node needs a fence for every address that answers here.
     var areAllFenced: Bool { table.answering.allSatisfy { table.rules[$0] == .fence } }
 
@@ -130,7 +131,10 @@ struct LocalAddresses: Sendable {
         apply(event, to: table.answering.subtracting(running))
     }
 
-    mutating func endRetention() { apply(.retentionEnded, to: table.states.keys) }
+    mutating func endRetention() {
+        apply(.retentionEnded, to: table.states.keys)
+        apply(.managedElsewhere, to: managedElsewhere)
+    }
 
     /// The kernel's timer of the rule `silence` has ended early.
     mutating func endOvertime(now: Instant) { table.overtimeEnd = min(table.overtimeEnd, now) }
@@ -143,10 +147,9 @@ struct LocalAddresses: Sendable {
     /// Runs before every input, so that no renewal revives an address whose timer has ended.
     mutating func expire(now: Instant) {
         if table.timerEnd ?? .zero <= now {
-            let lapsed: Set<IPAddress> = table.answering.filter {
-                (table.rules[$0] == .silence || table.states[$0]?.ground == .claim) && !table.answers(for: $0, at: now)
+            for (address, state) in table.states where state.ground != nil && !table.answers(for: address, at: now) {
+                if table.rules[address] == .silence || state.ground == .claim { apply(.withdrawn, to: [address]) }
             }
-            apply(.withdrawn, to: lapsed)
         }
         if let deadline, deadline <= now { apply(.contested, to: table.states.keys) }
     }

@@ -39,12 +39,19 @@ extension NodeCore {
         claims.review(facts, now: now, into: &effects)
         let advice: Claims = claims.advice
         if !facts.hasLease, !facts.local.holdsLease, !advice.addresses.isEmpty || facts.isInOvertime {
-            let end: Instant = now + CoreTimes.claimLifetime * (faults.claimForever ? 1000 : 1)
-            if !advice.addresses.isEmpty { addresses.retain(until: end + state.graceTimes.noQuorumTimeout) }
+            let end: Instant = now + CoreTimes.addressRenewal * (faults.claimForever ? 1000 : 1)
+            // The retention also postpones the guard, which a shared address must not do for other resources.
+            if advice.addresses.contains(where: { UnitName.resource(ofCopy: $0) == nil }) {
+                addresses.retain(until: end + state.graceTimes.noQuorumTimeout)
+            }
             addresses.renew(until: end)
         }
-        addresses.withdraw(virtualAddresses(of: advice.taken.intersection(facts.instructed)))
-        if advice != before.advice { execute(.claims(advice), now: now, into: &effects) }
+        let yielded: Set<ResourceName> = advice.taken.intersection(facts.instructed)
+        let unresumed: Set<ResourceName> = advice.taken.intersection(facts.local.suspended).subtracting(
+            advice.addresses
+        )
+        addresses.withdraw(virtualAddresses(of: yielded.union(unresumed)))
+        if advice != before.advice || !yielded.isEmpty { execute(.claims(advice), now: now, into: &effects) }
         addresses.contest(virtualAddresses(of: claims.answered.union(circumstances.reported.obstacles.keys)))
         updateCircumstances(.probes(silent: claims.silent, taken: advice.taken.sorted()), now: now, into: &effects)
         if claims.peer != before.peer { updateQuorumSettings(now: now, into: &effects) }
@@ -63,7 +70,7 @@ extension NodeCore {
         if consensus.lacksGrants || !consensus.isQuorate || addresses.deadline != nil { return true }
         let isDetached: Bool = hasDetachedNode
         return isDetached != claims.advice.needsProbes
-            || isDetached && (!unattendedAddresses.isEmpty || !hasFullQuorum && !addresses.table.answering.isEmpty)
+            || isDetached && (!unattendedAddresses.isEmpty || !hasFullQuorum && addresses.isAnswering)
     }
 
     private var hasDetachedNode: Bool {

@@ -130,6 +130,7 @@ extension NodeCore {
             fences.dispatcher.readPower(query, plan, FenceContext(self, now: now), into: &effects)
         case .denyLease(let nodes): denyLeases(to: nodes, now: now, into: &effects)
         case .stepDown: step(.transferLeadership(to: nil), now: now, into: &effects)
+        case .unready(let unit, let given, let reason): effects.append(.unready(unit, given, reason: reason))
         case .notice(let notice):
             effects.append(.event(.notice(notice)))
             effects.append(.changed)

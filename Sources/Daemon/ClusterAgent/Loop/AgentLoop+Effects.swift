@@ -47,6 +47,7 @@ extension AgentLoop {
             case .answer(let request, let outcome):
                 execute(leaderRequests.takeOutcome(of: request, outcome, core: core, now: Clock.monotonic()))
             case .changed: needsRefresh = true
+            case .unready: break
             case .event(let event): handle(event)
             case .releaseGuard: resources.releaseGuard()
             case .left: beginWindDown()

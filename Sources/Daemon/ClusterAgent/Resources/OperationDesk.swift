@@ -88,7 +88,7 @@ final class OperationDesk {
             usesOvertime = new.answering.contains { new.rules[$0] == .silence }
         }
         // First, so that a start either sees the gate or is undone by a removal.
-        if hasChanged { runner.gate.bar(new.addresses { $0.ground == nil }) }
+        if hasChanged { runner.gate.bar(new.addresses { !$0.permitsStart }) }
         do throws(SystemError) { try keeper?.apply(new) } catch {
             // Without its timer, an address would outlast a lease that the leader now relies on.
             log.error("the kernel did not take the new rules of the virtual IPs, so they are removed: \(error)")
@@ -103,11 +103,12 @@ final class OperationDesk {
     /// Whether the table has addresses in overtime that the kernel has silenced, because the guard has not run either.
     var hasOvertimeEnded: Bool {
         let now: Instant = Clock.monotonic()
-        return now >= table.timerEnd ?? .zero && now < overtimeEnd && keeper?.hasOvertimeEnded == true
+        return usesOvertime && now >= table.timerEnd ?? .zero && now < table.overtimeEnd
+            && keeper?.hasOvertimeEnded == true
     }
 
     /// Until when the guard has to cover a pause.
-    var overtimeEnd: Instant { usesOvertime ? table.overtimeEnd : .zero }
+    var overtimeEnd: Instant { usesOvertime ? min(table.overtimeEnd, keeper?.latestOvertimeEnd ?? .zero) : .zero }
 
     /// Removes the expired addresses, and reports those of them and of the foreign ones that are on no interface.
     func checkInterfaces() -> NodeInput? {

@@ -5,7 +5,6 @@ import Consensus
 import LinuxIO
 import Logging
 import NodeCore
-import Placement
 import Primitives
 import Recovery
 import ReplicatedState
@@ -28,7 +27,6 @@ final class TimelineRecorder {
     private var transitions: [ResourceName: UInt64] = [:]
     private var addressTable: AddressTable = AddressTable()
     private var reportSequence: UInt64?
-    private var plansSeen: UInt64 = 0
     private var nextTick: Instant = .zero
 
     init(_ parts: AgentParts, feed: TimelineFeed) throws(SystemError) {
@@ -59,7 +57,6 @@ final class TimelineRecorder {
             reportSequence = sequence
             if let report: NodeReport = core.reports[core.id] { record(.report(report), core: core) }
         }
-        if exchange(&plansSeen, with: core.plansMade) != core.plansMade { observePlan(of: core) }
         for effect in effects {
             switch effect {
             case .run(let operation) where [.start, .stop, .kill].contains(operation.kind) && !operation.leavesRunning:
@@ -68,6 +65,7 @@ final class TimelineRecorder {
             case .addressTable(let table):
                 let former: AddressTable = exchange(&addressTable, with: table)
                 if !table.suspended(since: former).isEmpty { record(.virtualIPsSuspended, core: core) }
+            case .unready(let unit, let given, let reason): record(.unready(unit, given, reason: reason), core: core)
             case .fenceForQuorum(let node, let incarnation, _): record(.quorumFenceBegan(node, incarnation), core: core)
             case .event(let event): observe(event, core: core)
             case .left, .rejoin: recordDeparture(core)
@@ -144,25 +142,6 @@ final class TimelineRecorder {
                 record(.quorumFenceFailed(target.node, target.incarnation, reason: reason), core: core)
             }
         default: break
-        }
-    }
-
-    /// Only the leader knows whether a node's fault is shared, or is the reason for a failover.
-    private func observePlan(of core: NodeCore) {
-        guard let plan: PlacementPlan = core.plan, plan.input.readiness != nil else { return }
-        let leaving: [ResourceName: Assignment] = core.state.assignments.filter {
-            plan.node(of: $0) ?? $1.node != $1.node
-        }
-        if leaving.isEmpty { return }
-        // One input can yield several plans, and the last no longer knows where a withdrawn unit was.
-        var input: PlacementInput = plan.input
-        for (unit, given) in leaving { input.current[unit] = CurrentPlace(node: given.node, active: true) }
-        let ranking: ReadinessRanking? = ReadinessRanking(input)
-        for (unit, given) in leaving.sorted(by: { $0.key < $1.key }) {
-            guard let target: NodeID = plan.node(of: unit),
-                let reason: String = ranking?.fault(thatMoves: unit, from: given.node, to: target)
-            else { continue }
-            record(.unready(unit, given, reason: reason), core: core)
         }
     }
 

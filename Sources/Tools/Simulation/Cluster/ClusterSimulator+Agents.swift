@@ -198,7 +198,7 @@ extension ClusterSimulator {
             case .answer(let change, let outcome): SimulatedRequests.take(outcome, of: change, index, &self)
             case .changed where succeeded != nil:
                 queue.insert(.request(index, agent.core.incarnation, .attributes), at: now)
-            case .changed: break
+            case .changed, .unready: break
             case .event(let event): observe(agent, index, event)
             case .releaseGuard: hosts[index].watchdog.end()
             case .left:

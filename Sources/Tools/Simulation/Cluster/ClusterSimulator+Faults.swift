@@ -60,7 +60,7 @@ extension ClusterSimulator {
         guard let index: Int = index(of: node), hosts[index].isRunning else { return }
         pause(node, for: duration)
         let host: SimulatedHost = hosts[index]
-        host.hungTimerEnd = max(host.addresses.timerEnd ?? .zero, host.clock.local(now) + CoreTimes.overtimeRenewal)
+        host.hungTimerEnd = max(host.addresses.timerEnd ?? .zero, host.clock.local(now) + CoreTimes.addressRenewal)
     }
 
     /// Cuts every link between nodes of different groups.

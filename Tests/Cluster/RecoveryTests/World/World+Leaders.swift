@@ -120,6 +120,7 @@ extension World {
                 fence(target, incarnation, by: node, term: term)
             case .denyLease(let denied):
                 (leader?.term == term ? leader : deposed.first { $0.term == term })?.denied = denied
+            case .unready: break
             case .readPower, .withdrawFence: violations.append("a grace below protocol level 4")
             case .stepDown:
                 after(10) { world in

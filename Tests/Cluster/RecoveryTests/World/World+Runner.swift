@@ -139,6 +139,7 @@ extension World {
         case .fence(let node, let incarnation, let plan):
             "fences node \(node.rawValue) incarnation \(incarnation) by \(plan.devices.map(\.name).joined(separator: ", "))"
         case .denyLease(let nodes): "denies leases to \(nodes.map { Int($0.rawValue) }.sorted())"
+        case .unready: nil
         case .readPower, .withdrawFence: "\(effect)"
         case .stepDown(let reason): "steps down: \(reason)"
         case .notice(let notice): "notice \(notice)"
