@@ -9,6 +9,8 @@ extension NodeExecutor {
         // A script may need the address, which a probe finds once the claim has added it.
         if claims.addresses.contains(name) { return cell.isFound || cell.phase == .running ? .master : nil }
         switch cell.phase {
+        case .stopped where probeRequests.leavesRunning && cell.epoch > 0: return nil
+        case .running where cell.isSuspended && claims.taken.contains(name): return .backup
         // The kernel drops the routes of an address with it, so the master's commands must run again.
         case .stopping(.restart, _) where cell.resource.isAddress: return .backup
         case .running where cell.isSuspended:

@@ -136,7 +136,14 @@ extension NodeExecutor {
             // The leader adopts the other node's address once this one has stopped.
             return lease.limitRetention(to: pass.now + CoreTimes.resumeTimeout)
         }
-        if awaitsProbes(cell) { return }
+        // The node that has claimed its primary is about to claim it too.
+        let primaries: [ResourceName] =
+            graph?.mandatoryPrimaries(of: name, on: node) { cells[$0]?.isDown == false } ?? []
+        if awaitsProbes(cell)
+            || primaries.compactMap({ cells[$0] }).contains(where: { $0.isSuspended && awaitsProbes($0) })
+        {
+            return
+        }
         if let retry = cell.nextMonitorAt, !pass.isDue(retry) { return }
         run(.start, &cell, pass.now, into: &effects)
     }

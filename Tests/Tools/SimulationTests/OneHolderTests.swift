@@ -46,16 +46,25 @@ struct OneHolderTests {
         #expect(try site.serves(on: site.others[0], for: 30))
     }
 
-    @Test
-    func `Two branches settle on one holder when the address's network is whole again`() throws {
-        var site = try pair(isFencing: false)
+    @Test(arguments: [true, false])
+    func `Only one of a pair yields when the address's network is whole again`(isFencing: Bool) throws {
+        var site = try pair(isFencing: isFencing)
         site.isolateAll()
         site.cluster.impair(site.holder, by: .uplink, for: .seconds(30))
         try site.run(29)
         #expect(site.cluster.answering(for: "vip").count == 2)
+        #expect(try !site.cluster.run(for: .seconds(2)) { $0.answering(for: "vip").isEmpty })
+        #expect(try site.serves(on: site.cluster.voters[0], for: 30))
+    }
+
+    @Test
+    func `A holder that another node has replaced is no master`() throws {
+        var site = try pair(isFencing: true)
+        site.isolateAll()
         try site.run(4)
-        let holder = try #require(site.cluster.answering(for: "vip").first)
-        #expect(try site.serves(on: holder, for: 30))
+        site.cluster.pause(site.holder, for: .seconds(6))
+        try site.run(7)
+        #expect(site.core(of: site.holder)?.notifyState(of: "vip", now: .zero) == .backup)
     }
 
     @Test(arguments: [2, 3])

@@ -92,7 +92,8 @@ struct AddressClaims: Sendable {
         awaited = facts.local.awaited
         silent = facts.unattended.filter { network.isSilent($0.key, now: now) }
         let served: Set<ResourceName> = network.served(now: now)
-        let yielded: Set<ResourceName> = facts.hasFullQuorum ? [] : facts.instructed.filter(network.isAnsweredTwice)
+        let yielded: Set<ResourceName> =
+            facts.hasFullQuorum ? [] : facts.instructed.filter { network.mustYield($0, facts) }
         advice.taken = served.filter { awaited.contains($0) || facts.unattended[$0] != nil || yielded.contains($0) }
         network.contest(yielded.intersection(served))
         advice.vacant = awaited.filter { network.isVacant($0, facts, now: now) }

@@ -16,10 +16,8 @@ struct NetworkEvidence: Sendable {
 
     /// The addresses that another host answered for in the last probe.
     private(set) var answered: Set<ResourceName> = []
-    /// The addresses whose last decided probe was answered; without ICMP most rounds decide nothing.
-    private var answeredOnce: Set<ResourceName> = []
-    /// Those that have just been answered again, which ends a claim; an address in overtime yields after one answer.
-    private var answeredTwice: Set<ResourceName> = []
+    /// The answered probes in a row; without ICMP most rounds decide nothing, and do not count.
+    private var streaks: [ResourceName: Int] = [:]
     /// The addresses whose last decided probe showed a holder that is no proxy.
     private var proven: Set<ResourceName> = []
     /// The rounds in a row that have not decided each probed address.
@@ -47,7 +45,11 @@ struct NetworkEvidence: Sendable {
     /// Whether enough recent probes have gone unanswered for the address to move.
     func isSilent(_ name: ResourceName, now: Instant) -> Bool { silence(of: name, now: now) >= Self.silentProbes }
 
-    func isAnsweredTwice(_ name: ResourceName) -> Bool { answeredTwice.contains(name) }
+    /// Whether a holder must fall silent; the first node waits longer, so that of two only one yields.
+    func mustYield(_ name: ResourceName, _ facts: ClaimFacts) -> Bool {
+        answered.contains(name) && streaks[name] ?? 0 >= Self.probesPerRank * (facts.rank == 0 ? 2 : 1)
+            && !facts.faults.neverYield
+    }
 
     /// The addresses that another host is known to serve.
     func served(now: Instant) -> Set<ResourceName> { isCurrent(at: now) ? proven : [] }
@@ -73,8 +75,7 @@ struct NetworkEvidence: Sendable {
             undecided[name] = answers[name] == nil ? (isCurrent(at: now) ? count : 0) + 1 : 0
         }
         proven = proven.subtracting(answers.keys).union(Set(answers.filter(\.value).keys).subtracting(round.unproven))
-        answeredTwice = answeredOnce.filter { answers[$0] == true }
-        answeredOnce = answeredOnce.subtracting(answers.keys).union(answers.filter(\.value).keys)
+        for (name, isAnswered) in answers { streaks[name] = isAnswered ? streaks[name, default: 0] + 1 : nil }
         (silence, resultAt, answered) = ([:], now, Set(answers.filter(\.value).keys))
         if !answered.isEmpty { answeredAt = now }
         if mayTake || !answered.isDisjoint(with: held) { contested.formUnion(answered) }
@@ -137,7 +138,7 @@ struct NetworkEvidence: Sendable {
         var chosen: Set<ResourceName> = []
         for candidate in policy.candidates {
             let name: ResourceName = candidate.name
-            if answeredTwice.contains(name), !facts.faults.neverYield { continue }
+            if mustYield(name, facts) { continue }
             let isHere: Bool = claimed.contains(name) || local.suspended.contains(name) && !contested.contains(name)
             let fitness: Fitness = Fitness(for: name, facts.circumstances.health?.readiness, facts.state.configuration)
             guard fitness.veto(isHolder: isHere) == nil,

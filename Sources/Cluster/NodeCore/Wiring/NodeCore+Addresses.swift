@@ -50,6 +50,7 @@ extension NodeCore {
         let unresumed: Set<ResourceName> = advice.taken.intersection(facts.local.suspended).subtracting(
             advice.addresses
         )
+        effects += yielded.sorted().map { .event(.claimEnded($0, isYielded: true)) }
         addresses.withdraw(virtualAddresses(of: yielded.union(unresumed)))
         if advice != before.advice || !yielded.isEmpty { execute(.claims(advice), now: now, into: &effects) }
         addresses.contest(virtualAddresses(of: claims.answered.union(circumstances.reported.obstacles.keys)))

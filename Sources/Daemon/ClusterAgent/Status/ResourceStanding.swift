@@ -58,6 +58,8 @@ struct ResourceStanding {
         else { return nil }
         switch report.state {
         case .running where report.response == .blocked: return Self(.failed, on: node, blocked ?? report.reason)
+        case .running where core.reports[node]?.takenAddresses?.contains(resource) == true:
+            return Self(.blocked, on: node, NoticeText.describe(.stillAnswers, name: core.nodeName))
         case .running: return Self(.started, on: node, blocked ?? "")
         // Nothing restarts an unmanaged resource.
         case .starting
