@@ -57,8 +57,9 @@ extension ClusterConfiguration {
         colocations = colocations.map { $0.resource == $0.with ? known.level5SelfColocation($0) ?? $0 : $0 }
     }
 
-    /// A colocation of a group with itself as releases before protocol level 6 accepted it: of its first member with
-    /// its last. Nil for any other colocation.
+    /// A colocation of a group with itself as releases before protocol level 6 accepted it; nil for any other.
+    ///
+    /// They read it as a colocation of the group's first member with its last.
     public func level5SelfColocation(_ wanted: ColocationConstraint) -> ColocationConstraint? {
         let resolved: ColocationConstraint = resolving(wanted)
         guard resolved.resource == resolved.with, resolved.withGroup != nil else { return nil }
