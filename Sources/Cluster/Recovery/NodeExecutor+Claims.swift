@@ -75,6 +75,8 @@ extension ResourceCell {
     }
 
     mutating func endClaimOperation(_ kind: OperationKind, _ outcome: OperationOutcome) {
+        // Notify scripts learn of the stop from the next probe.
+        if kind == .stop, isFound { nextMonitorAt = .zero }
         guard kind != .stop, kind == .start || outcome != .cancelled else { return }
         if outcome != .succeeded {
             claim = .failed

@@ -9,8 +9,8 @@ import Testing
 /// With `last-node-serves` no node starts an address that answers; the simulator checks S16 throughout.
 @Suite
 struct OneHolderTests {
-    private func pair(isFencing: Bool) throws -> Site {
-        try Site(nodes: 2) {
+    private func pair(isFencing: Bool, onLeader: Bool = false) throws -> Site {
+        try Site(nodes: 2, onLeader: onLeader) {
             ($0.configuration.fenceDevices, $0.configuration.colocations) = ([], [])
             ($0.configuration.properties.lastNodeServes, $0.configuration.properties.stonithEnabled) = (true, isFencing)
         }
@@ -46,14 +46,15 @@ struct OneHolderTests {
         #expect(try site.serves(on: site.others[0], for: 30))
     }
 
-    @Test(arguments: [true, false])
-    func `Only one of a pair yields when the address's network is whole again`(isFencing: Bool) throws {
-        var site = try pair(isFencing: isFencing)
+    @Test(arguments: [true, false], [true, false])
+    func `Only one of a pair yields when the address's network is whole again`(isFencing: Bool, onLeader: Bool) throws {
+        var site = try pair(isFencing: isFencing, onLeader: onLeader)
         site.isolateAll()
-        site.cluster.impair(site.holder, by: .uplink, for: .seconds(30))
-        try site.run(29)
+        site.cluster.impair(site.holder, by: .uplink, for: .seconds(25))
+        try site.run(24)
         #expect(site.cluster.answering(for: "vip").count == 2)
         #expect(try !site.cluster.run(for: .seconds(2)) { $0.answering(for: "vip").isEmpty })
+        #expect(site.core(of: site.cluster.voters[1])?.notifyState(of: "vip", now: .zero) == .backup)
         #expect(try site.serves(on: site.cluster.voters[0], for: 30))
     }
 
