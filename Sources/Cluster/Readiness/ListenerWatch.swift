@@ -4,7 +4,7 @@ package import Primitives
 
 /// Why a node is not known to serve a listener or pool.
 package enum ListenerFault: Hashable, Sendable {
-    case notListening(String)
+    case notListening(String, missing: MissingFile? = nil)
     /// Its checks reach no server.
     case noServer(String)
     /// Its clients reach no server, although no check says so. Other nodes have no clients to compare with.
@@ -16,7 +16,7 @@ package enum ListenerFault: Hashable, Sendable {
     /// Nil unless the fault counts for placement.
     package var reason: String? {
         switch self {
-        case .notListening(let text), .noServer(let text): text
+        case .notListening(let text, _), .noServer(let text): text
         case .uncertain, .clientsFail: nil
         }
     }
@@ -75,7 +75,7 @@ package struct ListenerWatch {
             var pool: ListenerFault? = Self.judgeServers(of: listener, report.servers, &record, now: now)
             if record.connections.keepFailing(report.servers, now: now), pool?.reason == nil { pool = .clientsFail }
             records[listener.name] = record
-            faults[listener.name] = report.failure.map(ListenerFault.notListening) ?? pool
+            faults[listener.name] = report.failure.map { .notListening($0) } ?? pool
         }
         return faults
     }

@@ -204,7 +204,7 @@ package struct ReadinessCore: Sendable {
     private func reasons(_ listeners: [RoutedListener]) -> [String: String] {
         var (closed, open): ([String: String], Set<String>) = ([:], [])
         for frontend in faults.isEmpty ? [] : listeners {
-            if case .notListening(let text)? = faults[frontend.listener.name] {
+            if case .notListening(let text, _)? = faults[frontend.listener.name] {
                 for pool in frontend.reach.dropFirst() { closed[pool] = text }
             } else if !frontend.listener.isPool {
                 open.formUnion(frontend.reach)

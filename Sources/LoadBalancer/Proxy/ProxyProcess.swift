@@ -283,12 +283,14 @@ public final class ProxyProcess {
         if supervisor.plans == 0 { snapshots.noteFirstPlan(plan) }
         let refusal = supervisor.apply(plan, fresh: fresh)
         let failed = supervisor.missingBinds.map { FailedBind($0, reason: "no sockets were handed over") }
+        let faults: [TLSFault] = supervisor.encryptionFaults
         var result = PlanResult(
             generation: supervisor.generation,
             refusal: refusal,
             failedBinds: failed,
-            faults: supervisor.encryptionFaults
+            faults: faults.map(\.description)
         )
+        result.missingFiles = faults.reduce(into: [:]) { $0[$1.description] = $1.missing }
         result.count = supervisor.plans
         result.expiries = supervisor.expiries
         result.staples = supervisor.staples

@@ -203,6 +203,8 @@ public struct PlanResult: Codable, Sendable {
     public var failedBinds: [FailedBind]
     /// What cannot be used of the plan's certificates and keys, in the operator's words.
     public var faults: [String]
+    /// The file behind each of those faults that its absence causes.
+    public var missingFiles: [String: MissingFile]?
     /// The certificates in use that expire first; nil from a proxy that does not report them.
     public var expiries: [CertificateExpiry]?
     /// The OCSP responses of the certificates in use; nil from a proxy that staples none.

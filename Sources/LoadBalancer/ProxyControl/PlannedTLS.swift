@@ -85,6 +85,8 @@ public struct PlannedFile: Hashable, Codable, Sendable {
     public var content: Secret
     /// Why it could not be read; nil where it could.
     public var fault: String?
+    /// Set if that is because it does not exist.
+    public var missing: MissingFile?
     /// Whether the content is a certificate that the cluster stores; nil: no.
     public var isStored: Bool?
     /// The OCSP response next to a listener's certificate; nil: none.
@@ -99,9 +101,9 @@ public struct PlannedFile: Hashable, Codable, Sendable {
     }
 
     /// A file that could not be read.
-    public init(path: String, fault: String) {
+    public init(path: String, fault: String, missing: MissingFile? = nil) {
         self.path = path
         content = Secret("")
-        self.fault = fault
+        (self.fault, self.missing) = (fault, missing)
     }
 }

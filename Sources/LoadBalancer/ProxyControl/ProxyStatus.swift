@@ -68,6 +68,8 @@ public struct ListenerStatus: Hashable, Codable, Sendable {
     public var logFaults: [String]?
     /// Why a bind resets all clients, such as a missing certificate; nil if none does.
     public var failure: String?
+    /// The file whose absence is that failure.
+    public var missingFile: MissingFile?
     /// Answers that the proxy made itself, and connections that it ended, by reason; only those that happened.
     public var answers: [String: UInt64] = [:]
     /// Picks of servers, by reason; only those that happened.

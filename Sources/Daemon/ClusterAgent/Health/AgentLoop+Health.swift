@@ -97,7 +97,7 @@ extension AgentLoop {
             own.append(Finding(.nodeCheckFailing, subject: check, "node check \(check) fails", cause: reason))
         }
         // A witness need not have the certificates, or reach the servers.
-        if !isWitness { own += addresses.reachability.findings + proxy.findings.filter { !standby.files.explains($0) } }
+        if !isWitness { own += addresses.reachability.findings + proxy.findings(excusing: standby.files.expects) }
         own += standby.ports.reach.findings
         own += links.views(configuration).compactMap { $0.explainedFinding(on: name) }
         own += storage.findings + hostWatch.findings
@@ -129,7 +129,7 @@ extension AgentLoop {
         }
         let outages: [Finding] = direct.flatMap(\.reach).compactMap { name in
             switch faults[name] {
-            case .notListening(let reason):
+            case .notListening(let reason, _):
                 Finding(.notListening, .critical, subject: name, "\(name) is not listening", cause: reason)
             case .noServer: Finding(.noServerUp, .critical, subject: name, "\(name) has no server up")
             case .uncertain, .clientsFail, nil: nil

@@ -72,7 +72,7 @@ struct CertificateFiles {
             [PlannedCertificate(PlannedFile(path: path, fault: fault))]
         }
         let source: PlannedFile = finder.cache.file(path)
-        if let fault: String = source.fault { return unusable(fault) }
+        if source.fault != nil { return [PlannedCertificate(source)] }
         do throws(CertificateListFault) {
             let list: CertificateList = try CertificateList(source.content.exposed, at: path, of: tls)
             if list.entries.count <= PlanLimits.certificates { return list.entries.flatMap { certificates(of: $0) } }

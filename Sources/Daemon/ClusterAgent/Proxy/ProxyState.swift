@@ -31,6 +31,7 @@ struct ProxyState {
     var refusal: String?
     /// The certificates and keys that cannot be used.
     var faults: [String] = []
+    var missingFiles: [String: MissingFile] = [:]
     var expiries: [CertificateExpiry] = []
     var staples: [StapleReport] = []
     var isRunning: Bool = false
@@ -64,7 +65,11 @@ struct ProxyState {
         return .down("haven-proxy is not running")
     }
 
-    mutating func findings(now: Instant, wallClock: Int64) -> [Finding] {
+    mutating func findings(
+        now: Instant,
+        wallClock: Int64,
+        excusing isExpected: (MissingFile) -> Bool = { _ in false }
+    ) -> [Finding] {
         var result: [Finding] = []
         if isStarved {
             result.append(Finding(.proxyDown, Self.starvation, remedy: "reduce the load on the node"))
@@ -73,7 +78,9 @@ struct ProxyState {
         }
         if let refusal { result.append(Finding(.proxyDown, "haven-proxy rejected the listeners: \(refusal)")) }
         if isRunning { result += errorFindings }
-        result += faults.map { Finding(.certificateUnusable, "haven-proxy: \($0)") }
+        for fault in faults where missingFiles[fault].map(isExpected) != true {
+            result.append(Finding(.certificateUnusable, "haven-proxy: \(fault)"))
+        }
         result += Set(status?.listeners.flatMap { $0.logFaults ?? [] } ?? []).sorted().map { Finding(.logFailing, $0) }
         for expiry in expiries {
             guard let text: String = expiry.warning(at: wallClock / 1000) else { continue }

@@ -127,12 +127,13 @@ final class ProxySupervisor: Sendable {
     }
 
     /// The current faults of the proxy.
-    var findings: [Finding] {
+    func findings(excusing isExpected: (MissingFile) -> Bool = { _ in false }) -> [Finding] {
         guard !planned.isEmpty else { return [] }
         guard program != nil else {
             return [Finding(.proxyDown, "haven-proxy is not installed next to havend", remedy: "reinstall Haven")]
         }
-        return shared.withLock { $0.findings(now: Clock.monotonic(), wallClock: Clock.wallMilliseconds()) }
+        let (now, wallClock): (Instant, Int64) = (Clock.monotonic(), Clock.wallMilliseconds())
+        return shared.withLock { $0.findings(now: now, wallClock: wallClock, excusing: isExpected) }
             + certificates.findings
             + names.faults.map {
                 Finding(
@@ -366,6 +367,9 @@ final class ProxySupervisor: Sendable {
         var faults: [String: ListenerFault] = watch.listeners.judge(applied.map(\.listener), now: now) { listener in
             named[listener.name].map { (listener.failure($0, state.failedBinds), $0.servers.map(\.reading)) }
         }
+        for case (let name, .notListening(let text, _)) in faults where text == named[name]?.failure {
+            faults[name] = .notListening(text, missing: named[name]?.missingFile)
+        }
         for name in faults.keys where state.refusal != nil && named[name] == nil {
             faults[name] = .notListening("haven-proxy rejected the listeners")
         }
@@ -409,7 +413,7 @@ final class ProxySupervisor: Sendable {
         shared.withLock { shared in
             shared.failedBinds = result.failedBinds
             shared.refusal = result.refusal
-            shared.faults = result.faults
+            (shared.faults, shared.missingFiles) = (result.faults, result.missingFiles ?? [:])
             shared.expiries = result.expiries ?? shared.expiries
             shared.staples = result.staples ?? []
         }

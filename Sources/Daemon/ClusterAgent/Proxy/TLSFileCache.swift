@@ -3,6 +3,7 @@ import CLinux
 import Certificates
 import Foundation
 import LinuxIO
+import LoadBalancerModel
 import ProxyControl
 import ResourceRunner
 
@@ -10,11 +11,6 @@ import ResourceRunner
 ///
 /// Symbolic links are followed, so a renewal that only swaps links is noticed too.
 struct TLSFileCache {
-    /// The fault of a file that does not exist.
-    static let absence: String = "there is no such file"
-    /// The same for a system path whose link may lead to a disk that is not mounted.
-    static let absenceBehindLink: String = "\(absence) behind its link"
-
     /// The largest file that is read.
     static let fileBytes: Int = 1 << 20
 
@@ -52,10 +48,9 @@ struct TLSFileCache {
         let path: String = key.path
         var facts: stat = stat()
         guard stat(path, &facts) == 0 else {
-            return PlannedFile(
-                path: path,
-                fault: StartChecker.isBehindLink(path) ? Self.absenceBehindLink : Self.absence
-            )
+            let missing: MissingFile = MissingFile(path, isBehindLink: StartChecker.isBehindLink(path))
+            let fault: String = "there is no such file" + (missing.isBehindLink ? " behind its link" : "")
+            return PlannedFile(path: path, fault: fault, missing: missing)
         }
         // Reading a FIFO would block.
         guard facts.st_mode & S_IFMT == S_IFREG else {

@@ -1,6 +1,6 @@
+import LoadBalancerModel
 import Primitives
 import Readiness
-import ReplicatedState
 
 /// Excuses the certificate files that may appear only with the resources before a listener's virtual IP.
 struct AwaitedFiles {
@@ -12,8 +12,7 @@ struct AwaitedFiles {
         /// Whether only a link could lead from its path to those resources.
         var needsLink: Bool = false
 
-        /// What the proxy says of it.
-        var absence: String { "\(path): \(needsLink ? TLSFileCache.absenceBehindLink : TLSFileCache.absence)" }
+        func explains(_ file: MissingFile) -> Bool { file.path == path && (file.isBehindLink || !needsLink) }
     }
 
     /// How long the proxy may take to read a file that has appeared, and to report that.
@@ -29,16 +28,16 @@ struct AwaitedFiles {
     /// Gives every file another chance.
     mutating func forgetDisproofs() { disproved = [] }
 
-    /// Whether a finding is about a file that is not due yet.
-    func explains(_ finding: Finding) -> Bool {
-        finding.code == .certificateUnusable && expectedAt.keys.contains { finding.message.contains($0.absence) }
-    }
+    /// Whether a file is not due yet.
+    func expects(_ file: MissingFile) -> Bool { expectedAt.keys.contains { $0.explains(file) } }
 
     /// The proxy's condition without the faults that an expected file causes.
     mutating func excuse(_ proxy: ProxyCondition, expecting expected: [Expectation], now: Instant) -> ProxyCondition {
         unverified = [:]
         guard case .running(let faults, let version) = proxy else { return proxy }
-        func isMissing(_ file: Expectation) -> Bool { faults[file.listener]?.reason?.contains(file.absence) == true }
+        func isMissing(_ file: Expectation) -> Bool {
+            if case .notListening(_, let missing?)? = faults[file.listener] { file.explains(missing) } else { false }
+        }
         disproved = disproved.filter(isMissing)
         for file in expected where !disproved.contains(file) { expectedAt[file] = now }
         var rest: [String: ListenerFault] = faults

@@ -51,11 +51,11 @@ struct LiveServer {
     /// How connections to it are encrypted; nil where they are not, or while its files cannot be used.
     var tls: TLSContext?
     /// What is wrong with its files.
-    var tlsFault: String?
+    var tlsFault: TLSFault?
     /// How its checks are encrypted, likewise; that of its connections where they agree on the same.
     var checkContext: TLSContext?
     /// What is wrong with the files of its checks, where those are others.
-    var checkFault: String?
+    var checkFault: TLSFault?
     /// Checks that failed while it was up.
     private(set) var failedChecks: Int64 = 0
     private(set) var history: AvailabilityHistory = AvailabilityHistory()

@@ -35,7 +35,8 @@ extension Supervisor {
         var status = ListenerStatus(name: live.planned.listener.name)
         let id = live.id
         status.connections = connections(of: id)
-        status.failure = live.encryption.first { $0.context == nil }?.fault
+        let fault: TLSFault? = live.encryption.first { $0.context == nil }?.fault
+        (status.failure, status.missingFile) = (fault?.description, fault?.missing)
         status.accepted = threads.total { $0.value(.accepted, listener: id) }
         status.requests = threads.total { $0.value(.requests, listener: id) }
         status.handshakeFailures = threads.total { $0.value(.handshakeFailures, listener: id) }

@@ -27,14 +27,14 @@ extension Supervisor {
             _ settings: ServerTLS,
             _ settingsBefore: ServerTLS?,
             _ known: TLSContext?,
-            _ faultBefore: String?
-        ) -> (TLSContext?, String?) {
+            _ faultBefore: TLSFault?
+        ) -> (TLSContext?, TLSFault?) {
             let isSame = isSameServer && settingsBefore == settings
             if let known, faultBefore == nil, isSame, files == filesBefore { return (known, nil) }
             do throws(TLSFault) {
                 let isHTTP = planned.listener.mode == .http
                 return (try .server(settings, files, isHTTP: isHTTP, authorities: &authorities), nil)
-            } catch { return (isSame ? known : nil, error.description) }
+            } catch { return (isSame ? known : nil, error) }
         }
         (server.tls, server.tlsFault) = (nil, nil)
         if let settings = server.configuration.trafficTLS {
@@ -54,7 +54,7 @@ extension Supervisor {
     }
 
     /// What cannot be used of the files of the plan, for operators.
-    var encryptionFaults: [String] { listeners.flatMap(\.encryptionFaults) }
+    var encryptionFaults: [TLSFault] { listeners.flatMap(\.encryptionFaults) }
 
     /// The certificates in use that expire first.
     var expiries: [CertificateExpiry] {
@@ -91,28 +91,29 @@ extension PlannedListener {
 
 extension LiveListener {
     /// What cannot be used of its files and those of its servers.
-    fileprivate var encryptionFaults: [String] {
+    fileprivate var encryptionFaults: [TLSFault] {
         let name = planned.listener.name
-        var faults: [String] = []
+        var faults: [TLSFault] = []
+        func add(_ effect: String, _ fault: TLSFault) {
+            faults.append(TLSFault("\(effect): \(fault)", missing: fault.missing))
+        }
         for entry in encryption {
-            guard let fault: String = entry.fault else { continue }
+            guard let fault: TLSFault = entry.fault else { continue }
             let binds: [ListeningPlace] = places.filter { planned.listener.tls(at: $0) == entry.settings }
             let part: String =
                 binds.count == places.count ? "" : " on " + binds.map(\.description).joined(separator: ",")
             let effect: String = entry.context == nil ? "cannot serve clients" : "keeps its previous certificates"
-            faults.append("listener \(name) \(effect)\(part): \(fault)")
+            add("listener \(name) \(effect)\(part)", fault)
         }
         for index in servers.indices where servers[index].tlsFault != nil || servers[index].checkFault != nil {
             let server = servers[index]
             let label = "server \(name)/\(server.configuration.name)"
             if let fault = server.tlsFault {
-                faults.append(
-                    "\(label) \(server.tls == nil ? "cannot be used" : "keeps its previous TLS files"): \(fault)"
-                )
+                add("\(label) \(server.tls == nil ? "cannot be used" : "keeps its previous TLS files")", fault)
             } else if let fault = server.checkFault {
                 let effect =
                     server.checkContext == nil ? "fails its checks" : "keeps the previous TLS files for its checks"
-                faults.append("\(label) \(effect): \(fault)")
+                add("\(label) \(effect)", fault)
             }
         }
         return faults

@@ -7,7 +7,7 @@ struct ListenerEncryption {
     /// Nil while the certificates cannot be used.
     private(set) var context: TLSContext?
     /// Why the current files cannot be used.
-    private(set) var fault: String?
+    private(set) var fault: TLSFault?
     private let files: PlannedTLS?
     private let mode: ListenerMode
 
@@ -29,7 +29,7 @@ struct ListenerEncryption {
             guard let files else { throw TLSFault("the agent sent no certificate") }
             context = try .listener(planned.listener.name, settings, files, isHTTP: mode == .http)
         } catch {
-            fault = error.description
+            fault = error
             if let previous, isAsStrict(as: previous) { context = previous.context }
         }
     }

@@ -5,7 +5,7 @@ import ProxyControl
 
 extension PlannedFile {
     func reader() throws(TLSFault) -> PEMReader {
-        if let fault { throw TLSFault("\(path): \(fault)") }
+        if let fault { throw TLSFault("\(path): \(fault)", missing: missing) }
         guard let reader: PEMReader = PEMReader(text: content.exposed) else {
             throw TLSFault("it is empty or too large", path: path)
         }

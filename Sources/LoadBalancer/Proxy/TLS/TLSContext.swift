@@ -8,8 +8,9 @@ import ProxyControl
 /// What is wrong with a listener's or a server's encryption, in the operator's words.
 struct TLSFault: Error, CustomStringConvertible {
     let description: String
+    var missing: MissingFile?
 
-    init(_ description: String) { self.description = description }
+    init(_ description: String, missing: MissingFile? = nil) { (self.description, self.missing) = (description, missing) }
 
     /// What libssl says of the last failure; it names no secret.
     init(_ what: String, path: String) {

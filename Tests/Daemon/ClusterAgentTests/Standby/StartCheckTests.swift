@@ -1,4 +1,5 @@
 import ClusterModel
+import LoadBalancerModel
 import OCF
 import Primitives
 import Readiness
@@ -58,12 +59,16 @@ struct StartCheckTests {
     func `A missing certificate is excused until its disk has arrived, and not again`() {
         var files = AwaitedFiles()
         let file = AwaitedFiles.Expectation(listener: "www", address: "vip", path: "/srv/site.pem")
-        let fault = ListenerFault.notListening(file.absence)
+        let fault = ListenerFault.notListening("no file", missing: MissingFile(file.path, isBehindLink: false))
         func seen(_ faults: [String: ListenerFault], isExpected: Bool, at time: Duration) -> ProxyCondition {
             files.excuse(.running(faults, version: 1), expecting: isExpected ? [file] : [], now: .zero + time)
         }
         let busy = ["www": ListenerFault.notListening("the port is in use")]
         #expect(seen(busy, isExpected: true, at: .zero) == .running(busy, version: 1))
+        let longer = MissingFile("/backup/srv/site.pem", isBehindLink: false)
+        let other = ["www": ListenerFault.notListening("\(longer.path): there is no such file", missing: longer)]
+        #expect(seen(other, isExpected: true, at: .zero) == .running(other, version: 1))
+        #expect(!files.expects(longer) && files.expects(MissingFile(file.path, isBehindLink: false)))
         #expect(seen(["www": fault], isExpected: true, at: .zero) == .running([:], version: 1))
         #expect(files.unverified == ["vip": "listener www needs /srv/site.pem"])
         #expect(seen(["www": fault], isExpected: false, at: .seconds(1)) == .running(["www": .uncertain], version: 1))
