@@ -2,28 +2,16 @@ public import Primitives
 
 /// What a node knows of another node, for status and for decisions.
 public struct PeerView: Hashable, Sendable {
-    /// The peer.
-    public let id: NodeID
     /// The newest incarnation seen; 0 before the first.
     public let incarnation: Incarnation
     /// How it is.
     public let state: PeerState
     /// When it was last heard; nil before the first time.
     public let lastHeard: Instant?
-    /// The last measured time of a heartbeat and its answer; only between leader and follower.
-    public let roundTrip: Duration?
     /// Whom it hears, by its newest heartbeat.
     public let hears: NodeSet
     /// Whom it hears and is heard by, by its newest heartbeat.
     public let reaches: NodeSet
-    /// Its term.
-    public let term: Term
-    /// Whom it follows.
-    public let leader: NodeID?
-    /// Where its log ends.
-    public let lastIndex: LogIndex
-    /// What it knows committed.
-    public let commitIndex: LogIndex
     /// The digest of its applied configuration.
     public let configurationDigest: UInt64
     /// Silence after which it counts others as lost, by its newest heartbeat: its profile; zero before the first.
@@ -49,17 +37,11 @@ public enum Role: Hashable, Sendable {
 extension PeerView {
     init(_ record: PeerRecord, counts: Bool) {
         self.init(
-            id: record.id,
             incarnation: record.incarnation,
             state: record.state,
             lastHeard: record.detector.lastHeard,
-            roundTrip: record.roundTrip,
             hears: record.said?.hears ?? NodeSet(),
             reaches: record.said?.reaches ?? NodeSet(),
-            term: record.said?.term ?? 0,
-            leader: record.said?.leader,
-            lastIndex: record.said?.lastIndex ?? 0,
-            commitIndex: record.said?.commitIndex ?? 0,
             configurationDigest: record.said?.configurationDigest ?? 0,
             lostAfter: record.said?.lostAfter ?? .zero,
             wantsLease: record.said?.wantsLease == true,

@@ -57,20 +57,6 @@ extension NodeExecutor {
         return true
     }
 
-    /// Takes what a probe of many resources found.
-    ///
-    /// - Returns: Whether anything changed.
-    mutating func takeProbes(_ found: [ResourceName: Bool], now: Instant) -> Bool {
-        var changed = false
-        for (resource, runs) in found {
-            guard var cell = cells[resource], cell.phase == .unprobed, cell.operation == nil else { continue }
-            endProbe(&cell, runs ? .succeeded : .notRunning, by: 0, now: now)
-            cells[resource] = cell
-            changed = true
-        }
-        return changed
-    }
-
     /// Forgets that a resource is down here, so that it is looked at again, as it is configured now.
     ///
     /// - Returns: Whether anything changed.

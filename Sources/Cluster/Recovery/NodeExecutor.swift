@@ -107,7 +107,6 @@ public struct NodeExecutor: Sendable {
         case .probeRequests(let requests):
             changed = changed || requests.version == version && requests != probeRequests
             probeRequests = requests
-        case .probeFinished(let found): changed = takeProbes(found, now: now) || changed
         case .operationEnded(let resource, let operation, let outcome):
             changed = takeResult(of: operation, resource, outcome, now: now) || changed
         case .processExited(let resource, let start, let reason):

@@ -107,8 +107,6 @@ public enum ExecutorInput: Sendable {
     /// The rules in force, and the resources whose address another resource may still have; passed before the
     /// configuration that they belong to.
     case addresses(AddressRules, inUse: Set<ResourceName>)
-    /// What a probe of many resources at once found; those not named are probed one by one.
-    case probeFinished([ResourceName: Bool])
     /// The requested probes changed; passed before the configuration that they belong to.
     indirect case probeRequests(ProbeRequests)
     /// An operation ended.

@@ -121,14 +121,6 @@ public struct Transport: ~Copyable, Sendable {
     /// The links to a peer; empty for an unknown one.
     public func links(to node: NodeID, now: Instant) -> [LinkFacts] { machine.links(to: node, now: now) }
 
-    /// Refuses sessions of a peer below this incarnation from now on.
-    public mutating func learn(incarnation: Incarnation, of node: NodeID) {
-        machine.learn(incarnation: incarnation, of: node)
-    }
-
-    /// Forgets what is known of a peer that joined again with a fresh disk.
-    public mutating func forget(_ node: NodeID) { machine.forget(node) }
-
     /// Opens datagrams under another generation of the secret too.
     public mutating func install(_ secret: SecretBytes, generation: UInt32) {
         keys.install(secret, generation: generation)

@@ -102,23 +102,6 @@ public struct TransportMachine: ~Copyable, Sendable {
         peers = PeerTable(next)
     }
 
-    /// Refuses sessions of a peer below this incarnation from now on, also the present one.
-    public mutating func learn(incarnation: Incarnation, of node: NodeID) {
-        guard var peer = peers[node], incarnation > peer.knownIncarnation else { return }
-        peer.knownIncarnation = incarnation
-        if let current = peer.current, current.incarnation < incarnation {
-            peer.current = nil
-            peer.queue.removeAll()
-        }
-        peers[node] = peer
-    }
-
-    /// Forgets what is known of a peer's incarnation and session, for a node that lost its disk and joined again.
-    public mutating func forget(_ node: NodeID) {
-        guard let peer = peers[node] else { return }
-        peers[node] = PeerState(links: peer.links)
-    }
-
     /// The peer's session, once it is accepted.
     public func session(of node: NodeID) -> PeerSession? {
         peers[node]?.current.map { PeerSession(node: node, incarnation: $0.incarnation, session: $0.session) }

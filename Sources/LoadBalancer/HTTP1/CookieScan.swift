@@ -12,12 +12,6 @@ public enum CookieScan {
         public init() {}
     }
 
-    /// Where the value of the first cookie called `name` stands; nil for none.
-    public static func find(_ name: Span<UInt8>, in head: inout RequestHead, _ bytes: Span<UInt8>) -> Range<Int>? {
-        var position = Position()
-        return next(name, in: &head, bytes, &position)
-    }
-
     /// Where the value of the next cookie called `name` stands; nil when there is none any more.
     ///
     /// The head stays as it is; but one that is only lent may be copied for each look.

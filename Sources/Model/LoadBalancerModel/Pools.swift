@@ -24,12 +24,6 @@ extension Listener {
     /// A pool leaves that to the listener.
     public var forwardsForByDefault: Bool { mode == .http && !isPool }
 
-    /// Restores the defaults of all options that a pool cannot have, other than `bind`.
-    public mutating func removeClientSideOptions() {
-        tls = nil
-        for name in Self.clientSideOptions { try? Self.options.unset(name, in: &self) }
-    }
-
     /// The error for one of `clientSideOptions` on a pool.
     package static func refusalOnPool(_ option: String) -> WordProblem {
         let remedy: String =

@@ -40,14 +40,6 @@ struct ExecutorResourceTests {
     }
 
     @Test
-    func `A probe of all at once answers for those it names`() {
-        var executor = NodeExecutor(node: NodeID(1), incarnation: 1, session: ExecutorScript.session)
-        var effects: [ExecutorEffect] = []
-        executor.receive(.probeFinished(["app": true]), now: .zero, into: &effects)
-        #expect(!effects.contains { if case .run = $0 { true } else { false } })
-    }
-
-    @Test
     func `A process that dies is restarted at once, then after half a second, then after one`() {
         var script = Self.running()
         var start: UInt64 = 0

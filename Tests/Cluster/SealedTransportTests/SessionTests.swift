@@ -201,23 +201,6 @@ struct SessionTests {
     }
 
     @Test
-    func `An incarnation learnt from the log shuts out what is older, in session or not`() throws {
-        let fleet = Fleet()
-        let one = try fleet.start(1, peers: [2, 3])
-        try fleet.start(2, incarnation: 3, peers: [1])
-        fleet.settle()
-        one.transport.learn(incarnation: 4, of: NodeID(2))
-        one.transport.learn(incarnation: 9, of: NodeID(3))
-        try fleet.start(3, incarnation: 8, peers: [1])
-        fleet.run(for: .seconds(2))
-        #expect(one.transport.session(of: NodeID(2)) == nil)
-        #expect(one.transport.session(of: NodeID(3)) == nil)
-        one.transport.forget(NodeID(3))
-        fleet.run(for: .seconds(1))
-        #expect(one.transport.session(of: NodeID(3))?.incarnation == 8)
-    }
-
-    @Test
     func `A peer that is removed is heard no more; one that stays keeps its session`() throws {
         let fleet = Fleet()
         let one = try fleet.start(1)

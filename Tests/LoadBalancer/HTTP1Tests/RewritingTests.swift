@@ -94,7 +94,8 @@ struct RewritingTests {
         let bytes = Array("GET / HTTP/1.1\r\nHost: a\r\nCookie: \(value)\r\n\r\n".utf8)
         var head = HeadReading.request(bytes).head
         let name = Array("SRV".utf8)
-        let first = CookieScan.find(name.span, in: &head, bytes.span)
+        var position = CookieScan.Position()
+        let first = CookieScan.next(name.span, in: &head, bytes.span, &position)
         let range = try #require(first)
         #expect(String(decoding: bytes[range], as: UTF8.self) == found)
     }

@@ -82,8 +82,7 @@ struct RoutingTests {
         pool[.useBackend] = ["horizon"]
         let refusal = refusalText(routed, .replaceListener(pool))
         for name in ["timeout-client", "maxconn", "use_backend"] { #expect(refusal.contains("cannot have \(name);")) }
-        pool.removeClientSideOptions()
-        #expect(pool == Self.pool("api"))
+        pool = Self.pool("api")
         pool[.tcpRequest] = ["connection reject"]
         #expect(refusalText(routed, .replaceListener(pool)).contains("cannot have tcp-request connection"))
     }

@@ -20,15 +20,10 @@ int posix_spawn_file_actions_addclosefrom_np(posix_spawn_file_actions_t *actions
 
 #define POSIX_SPAWN_SETSID 0x80
 
-#define MFD_CLOEXEC 1U
-#define MFD_ALLOW_SEALING 2U
 #define SCHED_RESET_ON_FORK 0x40000000
 #define SPLICE_F_MOVE 1
 #define SPLICE_F_NONBLOCK 2
-#define SPLICE_F_MORE 4
 #define F_SETPIPE_SZ 1031
-#define F_GETPIPE_SZ 1032
-#define F_ADD_SEALS 1033
 #define CLONE_NEWNS 0x00020000
 #define CLONE_NEWNET 0x40000000
 
