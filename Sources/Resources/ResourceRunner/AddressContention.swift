@@ -1,8 +1,6 @@
 internal import ClusterModel
 internal import LinuxIO
-internal import Netlink
 internal import Primitives
-internal import ProbeEvidence
 internal import Supervision
 
 /// Announcements that are repeated while a node that may still answer for the same addresses is being powered off.
@@ -13,8 +11,6 @@ struct AddressContention {
     /// When the next announcement is due.
     var timer: EventLoop.Token?
     let began: Instant
-    /// Who was told of already, so that the log is not filled.
-    var told: Set<AddressConflict> = []
 
     /// The time between announcements at first: what a client may lose when the other one gets an answer in.
     static let firstInterval: Duration = AnnouncementQueue.spacing
@@ -46,25 +42,9 @@ extension AddressOperations {
     private func contend() {
         guard let contention else { return }
         for entry in held.values { queueAnnouncement(entry) }
-        for link in Set(held.values.map(\.link)) { findRivals(on: link, since: contention.began) }
         let now = Clock.monotonic()
         self.contention?.timer = loop.schedule(at: now + contention.interval(now: now)) { [weak self] in
             self?.contend()
-        }
-    }
-
-    private func findRivals(on link: Link, since: Instant) {
-        guard let origin: ProbeOrigin = origin(on: link) else { return }
-        let addresses: [IPAddress] = held.values.filter { $0.link == link }.map(\.virtual.address)
-        network.prober.probe(addresses, for: .conflict, from: origin)
-        let verdicts: [IPAddress: ProbeVerdict] =
-            network.prober.verdicts(on: addresses, for: .conflict, from: origin, since: since).verdicts
-        for (name, entry) in held {
-            guard case .answered(let hosts) = verdicts[entry.virtual.address] else { continue }
-            for rival in hosts.map({ AddressConflict(address: entry.virtual.address, hardwareAddress: $0) })
-            where contention?.told.insert(rival).inserted == true {
-                sink(.rival(name, rival.address, hardwareAddress: rival.host))
-            }
         }
     }
 }

@@ -74,19 +74,8 @@ public final class AddressKeeper: Sendable {
             wish.version += 1
             return (true, former.rules.contains { $1 == .fence && table.rules[$0] != .fence && former.mayAnswer($0) })
         }
-        if matters { nudge() }
+        if matters { _ = worker.post(.look) }
         if mustWait { try kernel.write() }
-    }
-
-    /// Stops silencing addresses that only an earlier agent knew; they must be off the interfaces.
-    public func forgetInherited() {
-        let isNew: Bool = kernel.change { wish in
-            guard !wish.isWhole else { return false }
-            wish.isWhole = true
-            wish.version += 1
-            return true
-        }
-        if isNew { nudge() }
     }
 
     /// Bounds the overtime while the kernel takes no tables, in which an address may have fallen silent.
@@ -99,8 +88,6 @@ public final class AddressKeeper: Sendable {
 
     /// Removes the kernel's tables: this node is no part of a cluster any more.
     public func end() throws(SystemError) { try kernel.end() }
-
-    private func nudge() { _ = worker.post(.look) }
 
     /// Returns once the kernel has the table, in which the address answers.
     ///
@@ -141,8 +128,6 @@ private final class KernelSide: Sendable {
         var table: AddressTable?
         var held: Set<IPAddress>
         var end: Instant? { table?.timerEnd }
-        /// Whether what an earlier agent told the kernel may be forgotten.
-        var isWhole = false
         var version: UInt64 = 1
         var trouble: String?
         var writtenAt: Instant = Clock.monotonic()
@@ -183,8 +168,7 @@ private final class KernelSide: Sendable {
             if let table: AddressTable = wish.table { kernel.lease.exempt = table.exemptions }
             do throws(SystemError) {
                 let isHeld = try kernel.lease.write(
-                    virtual: wish.table?.managed ?? [],
-                    isWhole: wish.isWhole,
+                    virtual: wish.table?.managed ?? kernel.lease.inherited,
                     held: wish.held,
                     until: wish.end
                 )
@@ -222,11 +206,7 @@ private final class KernelSide: Sendable {
     }
 
     private func tell(_ trouble: String?) {
-        let isNew = change { wish in
-            guard wish.trouble != trouble else { return false }
-            wish.trouble = trouble
-            return true
-        }
+        let isNew: Bool = change { exchange(&$0.trouble, with: trouble) != trouble }
         if isNew, let trouble { remark("the kernel is not renewing the lease of virtual IPs: \(trouble)") }
     }
 }

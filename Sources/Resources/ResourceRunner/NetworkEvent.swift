@@ -40,8 +40,8 @@ public struct AddressConflict: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// The sentence for operators.
-    public var description: String { "another host (\(host)) answers for \(address)" }
-
-    /// The hardware address as text.
-    var host: String { hardwareAddress.map { $0.zeroPadded(to: 2, radix: 16) }.joined(separator: ":") }
+    public var description: String {
+        let host: String = hardwareAddress.map { $0.zeroPadded(to: 2, radix: 16) }.joined(separator: ":")
+        return "another host (\(host)) answers for \(address)"
+    }
 }

@@ -23,6 +23,9 @@ public final class ResourceRunner: Sendable {
     /// Every probe and announcement of this node goes through it.
     public let prober: AddressProber
 
+    private static let overload: String =
+        "more than \(RunnerLimits.mailbox) requests are queued for the resource runner"
+
     /// Starts the thread.
     ///
     /// - Parameters:
@@ -78,12 +81,7 @@ public final class ResourceRunner: Sendable {
             case .virtualIP(let virtual): addresses.post(.run(operation, virtual))
             case .process, .ocf, .systemd: worker.post(.run(operation))
             }
-        guard !isQueued else { return }
-        sink(
-            .ended(
-                operation.end(.failed("more than \(RunnerLimits.mailbox) requests are queued for the resource runner"))
-            )
-        )
+        if !isQueued { sink(.ended(operation.end(.failed(Self.overload)))) }
     }
 
     /// Ends an operation now; its end is told as any other's.
@@ -126,8 +124,7 @@ public final class ResourceRunner: Sendable {
     /// Tells the neighbours again which addresses are here: after a partition healed, some may have heard another owner.
     public func announceAgain() { _ = addresses.post(.announceAgain) }
 
-    /// Repeats announcements of the addresses that are here until told otherwise, and looks for others who answer for
-    /// them: a node that is being powered off may still do so.
+    /// Repeats announcements of the addresses that are here until told otherwise, while a node is being fenced.
     public func keepAnnouncing(_ keeps: Bool) { _ = addresses.post(.keepAnnouncing(keeps)) }
 
     /// Asks an OCF agent what it is: for the names of its parameters and the times that it advises.
@@ -137,10 +134,7 @@ public final class ResourceRunner: Sendable {
         completion: @escaping @Sendable (Result<AgentMetadata, AgentFailure>) -> Void
     ) {
         let specification = OCFSpecification(provider: provider, type: type)
-        guard !worker.post(.describe(specification, completion)) else { return }
-        completion(
-            .failure(AgentFailure("more than \(RunnerLimits.mailbox) requests are queued for the resource runner"))
-        )
+        if !worker.post(.describe(specification, completion)) { completion(.failure(AgentFailure(Self.overload))) }
     }
 
     /// Asks for the names of all OCF agents on this machine, in order; empty when too many requests wait.
@@ -158,9 +152,7 @@ public final class ResourceRunner: Sendable {
     ) {
         if case .virtualIP = resource.kind { return completion([], nil) }
         if let refusal { return completion([AgentObjection(refusal)], nil) }
-        guard !worker.post(.objections(resource, completion)) else { return }
-        let text: String = "more than \(RunnerLimits.mailbox) requests are queued for the resource runner"
-        completion([AgentObjection(text)], nil)
+        if !worker.post(.objections(resource, completion)) { completion([AgentObjection(Self.overload)], nil) }
     }
 
     /// Has an OCF agent start its resource without an order, as an ordered start would: for an operator who wants to see what
@@ -170,8 +162,7 @@ public final class ResourceRunner: Sendable {
         by agent: OCFSpecification,
         completion: @escaping @Sendable (AgentRun) -> Void
     ) {
-        guard !worker.post(.start(resource, agent, completion)) else { return }
-        completion(AgentRun(.failed("more than \(RunnerLimits.mailbox) requests are queued for the resource runner")))
+        if !worker.post(.start(resource, agent, completion)) { completion(AgentRun(.failed(Self.overload))) }
     }
 
     /// Ends the thread; operations under way are cut short and not told, processes and addresses stay.

@@ -7,8 +7,6 @@ public enum RunnerEvent: Hashable, Sendable {
     case ended(OperationEnd)
     /// A process that the operation `startedBy` left running (its start, or the probe that found it) ended by itself.
     case processExited(ResourceName, startedBy: UInt64, reason: String)
-    /// Another machine answers for an address that is here; told once for each while announcements are repeated.
-    case rival(ResourceName, IPAddress, hardwareAddress: String)
     /// Something about this node's network or its virtual IPs.
     case network(NetworkEvent)
     /// A line for the log.

@@ -269,7 +269,7 @@ struct FirewallTests {
     @Test
     func `The largest number of addresses is installed and checked`() async throws {
         try await LeaseTests.run { addresses, neighbour in
-            let more = try (2..<AddressLease.mostAddresses).map { try LeaseTests.address("2001:db8:7::\($0)") }
+            let more = try (2..<LeaseTables.mostAddresses).map { try LeaseTests.address("2001:db8:7::\($0)") }
             var lease = try AddressLease()
             try Self.nft("flush ruleset")
             try Self.hold(addresses.union(more), &lease)

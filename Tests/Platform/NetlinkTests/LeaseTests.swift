@@ -96,12 +96,12 @@ struct LeaseTests {
             var lease = try AddressLease()
             let late = { letTimePass(TicketLifetime.long.duration + TicketLifetime.short.duration) }
             let all = addresses
-            let held = try lease.write(virtual: all, isWhole: true, held: all, until: Self.inTenSeconds(), gap: late)
+            let held = try lease.write(virtual: all, held: all, until: Self.inTenSeconds(), gap: late)
             #expect(!held)
             #expect(lease.lateRenewals == 3)
             try Self.expect(false, addresses, by: neighbour, "after renewals that were too late")
             var isFirst = true
-            let again = try lease.write(virtual: all, isWhole: true, held: all, until: Self.inTenSeconds()) {
+            let again = try lease.write(virtual: all, held: all, until: Self.inTenSeconds()) {
                 if isFirst { late() }
                 isFirst = false
             }
@@ -124,7 +124,7 @@ struct LeaseTests {
             // On a busy host, even the longer ticket can expire.
             for _ in 0..<20 where !isAnswered {
                 end = Clock.monotonic() + .milliseconds(rest)
-                let isHeld = try lease.write(virtual: addresses, isWhole: true, held: addresses, until: end, gap: slow)
+                let isHeld = try lease.write(virtual: addresses, held: addresses, until: end, gap: slow)
                 isAnswered = try isHeld && addresses.allSatisfy { try neighbour.isAnswered(.whoHas, $0) }
             }
             #expect(isAnswered)
@@ -160,7 +160,7 @@ struct LeaseTests {
             try Self.expect(true, addresses, by: neighbour, "while the lease lasts, with nobody there")
             var lease = try AddressLease()
             try Self.expect(false, addresses, by: neighbour, "after a new start")
-            #expect(try !lease.write(virtual: [], isWhole: false, held: [], until: nil))
+            #expect(try !lease.write(virtual: lease.inherited, held: [], until: nil))
             try Self.expect(false, addresses, by: neighbour, "while the new process does not know all")
             #expect(try !lease.write(virtual: [], held: [], until: nil))
             try Self.expect(true, addresses, by: neighbour, "when they are virtual no more")

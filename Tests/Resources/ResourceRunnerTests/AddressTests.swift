@@ -85,7 +85,7 @@ struct AddressTests {
     }
 
     @Test
-    func `While somebody else may answer announcements are repeated, and who does is told once`() async throws {
+    func `While somebody else may answer announcements are repeated`() async throws {
         let vip = try addressResource("vip", "10.9.9.100", on: "v0", burst: 1)
         #expect(try await stand.run(.start, vip) == .succeeded)
         let text = try address("10.9.9.100")
@@ -93,16 +93,6 @@ struct AddressTests {
         let burst = 2 * AddressOperations.announcements.count
         stand.runner.keepAnnouncing(true)
         #expect(try ear.announcements(of: text, wanted: 3 * burst, within: .seconds(20)) >= 3 * burst)
-        // The last rival is reported, so the first one was not reported again before it.
-        for (hosts, name) in [([9], "09"), ([9, 10], "0a")] as [([UInt8], String)] {
-            let event = RunnerEvent.rival("vip", text, hardwareAddress: "02:00:00:00:00:\(name)")
-            let isReported = try await eventually {
-                for host in hosts { try ear.claim(text, as: [2, 0, 0, 0, 0, host]) }
-                return stand.history.contains(event)
-            }
-            try #require(isReported)
-            #expect(await stand.next() == event)
-        }
         stand.runner.keepAnnouncing(false)
         #expect(try await stand.run(.monitor, vip) == .succeeded)
         // One burst more, for whoever believed the other one last; frames that wait in the ear are from before.

@@ -151,7 +151,7 @@ struct KeeperTests {
     }
 
     @Test
-    func `A lease does not make a restarted agent forget the addresses of the earlier one`() async throws {
+    func `The addresses of an earlier agent stay silent until a table leaves them out`() async throws {
         // An agent that died leaves its tables, and nothing repairs them.
         try keeper.end()
         try await network.run { [address] in
@@ -159,12 +159,21 @@ struct KeeperTests {
             try lease.write(virtual: [address], held: [], until: nil)
         }
         let successor = try await network.run { try AddressKeeper(realtimePriority: nil) }
+        #expect(successor.formerAddresses == [address])
+        _ = try await network.output(of: "/usr/sbin/nft", ["flush", "ruleset"])
+        try #require(
+            try await eventually {
+                try await network.output(of: "/usr/sbin/nft", ["list", "ruleset"]).contains("10.9.9.100")
+            }
+        )
         var table = AddressTable()
         (table.states[try #require(IPAddress("10.9.9.101"))], table.timerEnd) = (.absent, Self.inTenSeconds())
+        table.states[address] = .silent
         try successor.apply(table)
         try #require(try await eventually { try await set("virtual4").contains("10.9.9.101") })
         #expect(try await set("virtual4").contains("10.9.9.100"))
-        successor.forgetInherited()
+        table.states[address] = nil
+        try successor.apply(table)
         try #require(try await eventually { try await !set("virtual4").contains("10.9.9.100") })
         try successor.end()
     }

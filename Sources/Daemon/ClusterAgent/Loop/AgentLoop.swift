@@ -156,7 +156,7 @@ final class AgentLoop {
     /// Gives the core one input and executes its effects.
     func feed(_ input: NodeInput) {
         // Before any other input, whose renewal would revive an address that another node may have taken.
-        if case .overtimeEnded = input {} else if resources.hasOvertimeEnded { feed(.overtimeEnded) }
+        if case .overtimeEnded = input {} else if resources.operations.hasOvertimeEnded { feed(.overtimeEnded) }
         let now: Instant = Clock.monotonic()
         report(stall: stalls.look(now: now))
         var effects: [NodeEffect] = []
@@ -330,7 +330,7 @@ final class AgentLoop {
         // until the log has been replayed.
         if hasCaughtUp { refreshProxy() }
         noteChangeForFeed()
-        if let input: NodeInput = resources.checkInterfaces() { feed(input) }
+        if let input: NodeInput = resources.operations.checkInterfaces() { feed(input) }
         if hasCaughtUp { resources.followVirtualIPs(core.state) }
         arbiter.follow(core.arbitersToAsk, timing: core.consensus.timing, feed: feed)
         fencing.follow(core.state, isLeading: core.isLeading, feed: feed)

@@ -30,7 +30,6 @@ struct AgentParts {
     let joins: JoinDesk
     let operations: OperationDesk
     let guarding: GuardDesk
-    let inheritedAddresses: InheritedAddresses
     let fences: FenceDesk
     let proxy: ProxySupervisor
     let sticks: StickDesk
@@ -104,10 +103,6 @@ struct AgentParts {
             session: session,
             realtime: options.realtime,
             log: log
-        )
-        inheritedAddresses = operations.inherited(
-            guarded: guarding.inheritedAddresses,
-            isContainer: options.isContainer
         )
         fences = try FenceDesk(searchPath: options.fenceAgentPath, memory: paths.controllers, inbox: inbox)
         sticks = StickDesk { inbox.put(.sticks) }

@@ -32,7 +32,7 @@ extension AdminRequest {
         case .exchanges(let name, let last): .local { $0.loadBalancer.exchanges(name, last: last, reply: $1.reply) }
         case .accessLog(let request): .local { $0.loadBalancer.accessLog(request, reply: $1.reply) }
         case .resourceAgents(let query):
-            .local { $0.resources.answer(query, level: $0.core.state.protocolLevel, reply: $1.reply) }
+            .local { $0.resources.operations.answer(query, level: $0.core.state.protocolLevel, $1.reply) }
         case .debugStart(let resource): .local { $0.debugStart(resource, uid: $1.uid, reply: $1.reply) }
         case .note(let changes, let delay): .local { $0.setAttributes(changes, delay: delay, reply: $1.reply) }
         case .stopNode(let name): .local { $0.stopNode(name, uid: $1.uid, reply: $1.reply) }

@@ -43,8 +43,6 @@ final class OperationDesk {
                 if let remark = Self.remark(end) { inbox.put(.remark(remark)) }
             case .processExited(let resource, let startedBy, let reason):
                 inbox.put(.processExited(resource, startedBy: startedBy, reason: reason))
-            case .rival(let resource, let address, let hardwareAddress):
-                inbox.put(.warning("\(resource): another host (\(hardwareAddress)) answers for \(address)"))
             case .network(let event): inbox.put(.network(event))
             case .warning(let text): inbox.put(.warning(text))
             }
@@ -72,9 +70,9 @@ final class OperationDesk {
     /// Whether the kernel silences virtual IPs when the lease ends, so that they can stay configured.
     var canRetainAddresses: Bool { keeper != nil }
 
-    /// What an earlier agent of this boot has left, given its guard's list; a new container has lost that list.
-    func inherited(guarded: Set<IPAddress>, isContainer: Bool) -> InheritedAddresses {
-        let left: Set<IPAddress> = isContainer ? keeper?.formerAddresses.intersection(presentAddresses) ?? [] : []
+    /// What an earlier agent of this boot has left, given its guard's list, which a new container has lost.
+    func inherited(guarded: Set<IPAddress>) -> InheritedAddresses {
+        let left: Set<IPAddress> = keeper?.formerAddresses.intersection(presentAddresses) ?? []
         return InheritedAddresses(managed: guarded.union(left), answering: keeper?.inherited ?? [:])
     }
 
@@ -135,21 +133,11 @@ final class OperationDesk {
         if runner.follow(virtual, floating: floating) { followed = (state.version, table.managed) }
     }
 
-    /// Lets the kernel forget the virtual IPs that only an earlier agent knew.
-    func forgetInherited() { keeper?.forgetInherited() }
-
     /// What an operator should know.
     var warnings: [String] {
         let trouble = keeper?.trouble.map { "the kernel is not renewing the lease of virtual IPs on this node: \($0)" }
         return notices + [trouble].compactMap(\.self)
     }
-
-    func run(_ operation: Operation) { runner.run(operation) }
-
-    func cancel(_ operation: UInt64) { runner.cancel(operation) }
-
-    /// Tells the neighbours again who has the addresses.
-    func announceAgain() { runner.announceAgain() }
 
     private func remove(_ addresses: Set<IPAddress>, onlyFromLoopback: Bool = false) {
         guard !addresses.isEmpty else { return }

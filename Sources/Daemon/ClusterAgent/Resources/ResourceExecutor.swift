@@ -14,7 +14,7 @@ import Supervision
 /// Runs resource operations under the node's lease: it keeps the runner, the guard and the drains in step.
 final class ResourceExecutor {
     private let node: NodeID
-    private let operations: OperationDesk
+    let operations: OperationDesk
     private let leaseGuard: GuardDesk
     private let lease: LeaseWord
     private let proxy: ProxySupervisor
@@ -27,14 +27,12 @@ final class ResourceExecutor {
     private var matchedVersion: ConfigurationVersion?
     private var managers: [ResourceName: String] = [:]
     private let incarnation: Incarnation
-    let inheritedAddresses: InheritedAddresses
 
     init(_ parts: AgentParts) throws(SystemError) {
         managerWatch = try ManagerWatch.start(log: parts.log) { [inbox = parts.inbox] in inbox.put(.managerClaims($0)) }
         incarnation = parts.core.incarnation
         node = parts.identity.node
         operations = parts.operations
-        inheritedAddresses = parts.inheritedAddresses
         leaseGuard = parts.guarding
         lease = parts.leaseWord
         proxy = parts.proxy
@@ -43,6 +41,7 @@ final class ResourceExecutor {
         plannedStops = PlannedStops(parts.proxy.drains)
     }
 
+    var inheritedAddresses: InheritedAddresses { operations.inherited(guarded: leaseGuard.inheritedAddresses) }
     /// When `advanceDrains` is due.
     var nextDeadline: Instant? { plannedStops.nextDeadline }
     var warnings: [String] { operations.warnings + leaseGuard.warnings }
@@ -120,13 +119,13 @@ final class ResourceExecutor {
         {
             proxy.wake()
         } else {
-            operations.run(operation)
+            operations.runner.run(operation)
         }
     }
 
     /// Cancels an operation; of a planned stop only the drain is cancelled.
     func cancel(_ operation: UInt64) {
-        guard plannedStops.began(operation) != nil else { return operations.cancel(operation) }
+        guard plannedStops.began(operation) != nil else { return operations.runner.cancel(operation) }
         runPlannedStops { $0.id == operation }
     }
 
@@ -139,11 +138,6 @@ final class ResourceExecutor {
     }
 
     func operationEnded(_ operation: UInt64) { plannedStops.end(operation) }
-
-    /// Answers a query about resource agents, on another thread.
-    func answer(_ query: ResourceAgentQuestion, level: UInt8, reply: @escaping AdminReply) {
-        operations.answer(query, level: level, reply)
-    }
 
     /// Starts a resource here outside the cluster's control, if the leader's `status` allows it.
     ///
@@ -194,16 +188,10 @@ final class ResourceExecutor {
         return operations.checkInterfaces()
     }
 
-    var hasOvertimeEnded: Bool { operations.hasOvertimeEnded }
-
-    func checkInterfaces() -> NodeInput? { operations.checkInterfaces() }
-
     /// Passes the replayed configuration on, and forgets what an earlier agent had once that is safe.
     func followVirtualIPs(_ state: ClusterState) {
         operations.follow(state)
-        guard hasHadLease else { return }
-        operations.forgetInherited()
-        leaseGuard.forgetInherited()
+        if hasHadLease { leaseGuard.forgetInherited() }
     }
 
     /// Takes the server drains that the proxy was just given.
@@ -223,7 +211,7 @@ final class ResourceExecutor {
     private func runPlannedStops(skippingDrain skips: (Operation) -> Bool) {
         let now: Instant = Clock.monotonic()
         for operation in plannedStops.takeDue(now: now, skips: skips) {
-            operations.run(operation)
+            operations.runner.run(operation)
             let took: Duration = now - (plannedStops.began(operation.id) ?? now)
             log.info("\(operation.resource.name): the drain ended after \(took.milliseconds) ms")
         }

@@ -66,7 +66,7 @@ final class VirtualIPMonitor {
     func peerChanged(_ peer: NodeID, to state: PeerState) {
         switch state {
         case .lost: lostPeers.insert(peer)
-        case .alive: if lostPeers.remove(peer) != nil { operations.announceAgain() }
+        case .alive: if lostPeers.remove(peer) != nil { operations.runner.announceAgain() }
         case .suspect, .left: break
         }
     }

@@ -23,8 +23,8 @@ public struct AddressLease: ~Copyable, Sendable {
     public var exempt: LeaseExemptions
     private var tables: InstalledTables
     private let socket: RenewalSocket
-    /// What was virtual for an earlier process, until the caller knows all addresses.
-    public private(set) var inherited: Set<IPAddress>
+    /// What was virtual for an earlier process.
+    public let inherited: Set<IPAddress>
     private var lastTicket: UInt32 = 0
     /// When the last confirmed renewal expires, to within a tick or two; nil without one.
     private var expiry: Instant?
@@ -37,8 +37,6 @@ public struct AddressLease: ~Copyable, Sendable {
     /// How often the kernel refused a renewal because it came too late.
     private(set) var lateRenewals = 0
 
-    /// The most addresses of either family.
-    public static let mostAddresses = LeaseTables.mostAddresses
     /// How often a renewal that came too late is tried again at once.
     private static let attempts = 3
     /// The longest tick of a kernel, and so the resolution of a timeout.
@@ -49,7 +47,7 @@ public struct AddressLease: ~Copyable, Sendable {
 
     /// Opens the sockets in the calling thread's network namespace and makes the tables, with only `exempt` held.
     ///
-    /// Addresses that were virtual for an earlier process stay so until `write` is told all that are.
+    /// Addresses that were virtual for an earlier process stay so until the first `write`.
     ///
     /// - Parameter overtime: How long the extended addresses answer at least after a renewal (`OvertimeTimer`).
     /// - Throws: where the kernel has no nf_tables, or the process has no right to use it.
@@ -65,7 +63,7 @@ public struct AddressLease: ~Copyable, Sendable {
         self.inherited = inherited
         _ = try? requestTicket()
         if !exempt.extended.isEmpty {
-            _ = try? write(virtual: [], isWhole: false, held: exempt.all, until: Clock.monotonic() + Self.firstRenewal)
+            _ = try? write(virtual: inherited, held: exempt.all, until: Clock.monotonic() + Self.firstRenewal)
         }
     }
 
@@ -78,45 +76,32 @@ public struct AddressLease: ~Copyable, Sendable {
     ///
     /// - Parameters:
     ///   - virtual: Every address that nobody but a holder may answer for; what is held belongs to them.
-    ///   - isWhole: Whether addresses that an earlier process knew are forgotten.
     ///   - held: Those that this node answers for; the others are silent from now on.
     ///   - end: Until when, by the monotonic clock; nil holds only what is exempt.
+    ///   - gap: Lets tests delay a renewal after the clock was read.
     /// - Returns: Whether the addresses are held; false when the time is over or nearly so.
     /// - Throws: what the kernel refused, or that renewals do not arrive; then what was held runs out.
     @discardableResult
     public mutating func write(
         virtual: Set<IPAddress>,
-        isWhole: Bool = true,
-        held: Set<IPAddress>,
-        until end: Instant?
-    ) throws(SystemError) -> Bool {
-        try write(virtual: virtual, isWhole: isWhole, held: held, until: end) {}
-    }
-
-    /// The same, with something that happens between the reading of the clock and the sending.
-    mutating func write(
-        virtual: Set<IPAddress>,
-        isWhole: Bool,
         held: Set<IPAddress>,
         until end: Instant?,
-        gap: () -> Void
+        gap: () -> Void = {}
     ) throws(SystemError) -> Bool {
         let known: Set<IPAddress> = virtual.union(held)
         guard LeaseTables.mostAddresses >= known.count else {
             throw SystemError(call: "nf_tables", subject: "\(known.count) addresses", code: E2BIG)
         }
-        if isWhole { inherited = [] }
-        let everything: Set<IPAddress> = known.union(inherited)
         guard let end, end > Clock.monotonic(), !held.isEmpty else {
-            try endLease(virtual: everything, held: held)
+            try endLease(virtual: known, held: held)
             return false
         }
         var failure: SystemError?
         do throws(SystemError) {
-            try renew(virtual: everything, held: held, until: end, gap: gap)
+            try renew(virtual: known, held: held, until: end, gap: gap)
         } catch { failure = error }
         // The lease was shortened, and no renewal has told the kernel.
-        if let bound, bound > end { try endLease(virtual: everything, held: held) }
+        if let bound, bound > end { try endLease(virtual: known, held: held) }
         let isHeld: Bool = expiry.map { $0 > Clock.monotonic() } ?? false
         // Lost packets are no failure yet while an earlier renewal lasts.
         if let failure, !isHeld || failure.code != ETIMEDOUT { throw failure }
