@@ -4,8 +4,6 @@
 public struct RuleReferences: Hashable, Sendable {
     /// The literal names in `use_backend`, `nbsrv` and `srv_is_up`, and those in `tables`.
     public internal(set) var pools: [String] = []
-    /// A `use_backend` computes its name, so that it may choose any pool.
-    public internal(set) var hasComputedPool: Bool = false
     /// The listeners and pools whose stick tables the rules name.
     public internal(set) var tables: [String] = []
     /// A rule uses the stick table of its own listener or pool without naming it.
@@ -115,8 +113,6 @@ struct ReferenceCollector {
     mutating func requireLevel5() { references.needsLevel5 = true }
 
     mutating func requireLevel6() { references.needsLevel6 = true }
-
-    mutating func addComputedPool() { references.hasComputedPool = true }
 
     mutating func add(file path: String, as kind: FileUse.Kind) throws(RuleError) {
         guard path.utf8.count <= RuleLimits.bytesPerPath else {

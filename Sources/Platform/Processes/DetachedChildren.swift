@@ -19,14 +19,3 @@ enum DetachedChildren {
         }
     }
 }
-
-/// What PID 1 of a process space owes to the processes there.
-public enum Orphans {
-    /// Collects every child of this process that has ended, whoever started it.
-    ///
-    /// Only for a process whose children are not awaited by anything else.
-    public static func collect() {
-        var status: Int32 = 0
-        while haven_wait(-1, &status) > 0 {}
-    }
-}

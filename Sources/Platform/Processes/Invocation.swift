@@ -37,8 +37,6 @@ public struct Invocation: Sendable {
         case nothing
         /// These bytes, then the end.
         case bytes([UInt8])
-        /// A descriptor of this process.
-        case descriptor(Int32)
     }
 
     /// Where output goes.

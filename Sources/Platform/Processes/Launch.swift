@@ -93,7 +93,6 @@ struct Launch {
         init(input: Invocation.Input) throws(SystemError) {
             switch input {
             case .nothing: try self.init(opening: "/dev/null", O_RDONLY)
-            case .descriptor(let number): self.init(child: try Launch.moveUp(number), own: nil)
             case .bytes: try self.init(childReads: true)
             }
         }

@@ -74,7 +74,8 @@ public enum HostInit {
         var poller = try Poller()
         try poller.add(signals.descriptor.number, .read, token: 0)
         while true {
-            Orphans.collect()
+            var status: Int32 = 0
+            while haven_wait(-1, &status) > 0 {}
             var events: [Poller.Event] = []
             try poller.wait(until: nil, now: Clock.monotonic(), into: &events)
             while signals.next() != nil {}

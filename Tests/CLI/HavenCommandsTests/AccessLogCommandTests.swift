@@ -7,11 +7,11 @@ struct AccessLogCommandTests {
     @Test
     func `Lines are read page by page, with the status filter`() {
         let cluster = CommandLineHarness()
-        var asked: [AccessLogRequest] = []
+        var asked: [LogLineQuery] = []
         cluster.answer = { request in
             guard case .accessLog(let query) = request else { return nil }
             asked.append(query)
-            let line = AccessLogView.Line(time: Int64(asked.count), text: "line \(asked.count)")
+            let line = AccessLogLine(time: Int64(asked.count), text: "line \(asked.count)")
             var view = AccessLogView(node: "controller1", lines: [line], cursor: [7])
             view.hasMore = query.cursor == nil
             return .accessLog(view)

@@ -125,8 +125,8 @@ struct ConditionTests {
             "errorfile 503 /busy"
         ).references
         #expect(references.pools == ["spare", "web"] && references.userLists == ["staff"])
-        #expect(references.files == ["/office", "/paths", "/busy"] && !references.hasComputedPool)
+        #expect(references.files == ["/office", "/paths", "/busy"])
         let computed = try parse("use_backend web_%[hdr(host)]").references
-        #expect(computed.hasComputedPool && computed.pools.isEmpty)
+        #expect(computed.pools.isEmpty)
     }
 }

@@ -45,7 +45,7 @@ struct AccessLogCommand: AgentCommand {
     }
 
     func run(_ session: Session) throws(CommandFailure) {
-        var request: AccessLogRequest = AccessLogRequest(listener: listener, last: last)
+        var request: LogLineQuery = LogLineQuery(listener: listener, last: last)
         request.statuses = statusWords.compactMap(Self.range)
         request.follows = follow
         var reader: AccessLogReader = AccessLogReader(request, target: target, session: session)

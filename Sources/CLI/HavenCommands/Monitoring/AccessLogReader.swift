@@ -2,6 +2,7 @@ import AdminAPI
 import AdminIO
 import Glibc
 import LinuxIO
+import LoadBalancerModel
 import Primitives
 
 /// Reads access log lines from the nodes that get a listener's clients, for `haven lb log`.
@@ -15,7 +16,7 @@ struct AccessLogReader {
     /// Whether each line is printed as a JSON object.
     var printsJSON: Bool = false
 
-    private let request: AccessLogRequest
+    private let request: LogLineQuery
     private let target: ProxyNodeOptions
     private let session: Session
     /// Nil stands for the local node.
@@ -27,7 +28,7 @@ struct AccessLogReader {
     /// When the nodes were last looked up, in microseconds since 1970.
     private var lookedUpAt: Int64 = 0
 
-    init(_ request: AccessLogRequest, target: ProxyNodeOptions, session: Session) {
+    init(_ request: LogLineQuery, target: ProxyNodeOptions, session: Session) {
         self.request = request
         self.target = target
         self.session = session
@@ -56,7 +57,7 @@ struct AccessLogReader {
         let (former, since): ([NodeName?], Int64) = (nodes, lookedUpAt)
         if polls % Self.pollsPerLookup == 0 || !failures.isEmpty { try lookUpNodes(mayFail: isFirst) }
         polls += 1
-        var lines: [AccessLogView.Line] = []
+        var lines: [AccessLogLine] = []
         // A node that has given up the address is read once more, for the requests that it finished last.
         for node in nodes + former.filter({ !nodes.contains($0) && failures[$0] == nil }) {
             let isNew: Bool = !isFirst && cursors[node] == nil
@@ -97,9 +98,9 @@ struct AccessLogReader {
         (nodes, lookedUpAt) = (found, now)
     }
 
-    private mutating func read(_ node: NodeName?, last: Int) throws(CommandFailure) -> [AccessLogView.Line] {
-        var (lines, skipped): ([AccessLogView.Line], UInt64) = ([], 0)
-        var page: AccessLogRequest = request
+    private mutating func read(_ node: NodeName?, last: Int) throws(CommandFailure) -> [AccessLogLine] {
+        var (lines, skipped): ([AccessLogLine], UInt64) = ([], 0)
+        var page: LogLineQuery = request
         (page.last, page.cursor) = (last, cursors[node])
         for _ in 0..<Self.mostPages {
             let view: AccessLogView = try session.query(.accessLog(page), on: node)

@@ -150,4 +150,7 @@ extension ConsensusCore {
 
     /// The term of an entry in the log; nil when it is compacted away or not there.
     package func termInLog(at index: LogIndex) -> Term? { log.term(at: index) }
+
+    /// An entry in the log, or nil; mutating only so that callers do not copy the core.
+    package mutating func entryInLog(at index: LogIndex) -> LogEntry? { index <= log.base.index ? nil : log[index] }
 }

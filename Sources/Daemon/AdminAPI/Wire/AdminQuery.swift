@@ -1,4 +1,5 @@
 public import ClusterModel
+public import LoadBalancerModel
 public import Primitives
 
 /// An admin request together with the type of its reply.
@@ -124,7 +125,7 @@ public struct AdminQuery<Reply>: Sendable {
     }
 
     /// Recent access log lines.
-    public static func accessLog(_ request: AccessLogRequest) -> AdminQuery<AccessLogView> {
+    public static func accessLog(_ request: LogLineQuery) -> AdminQuery<AccessLogView> {
         .init(.accessLog(request)) { if case .accessLog(let view) = $0 { view } else { nil } }
     }
 

@@ -1,4 +1,5 @@
 public import ClusterModel
+public import LoadBalancerModel
 public import Primitives
 public import ReplicatedState
 
@@ -79,7 +80,7 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     /// answered by `AdminResponse.exchanges`.
     case exchanges(listener: String?, last: Int)
     /// Recent access log lines of this node's proxy: answered by `AdminResponse.accessLog`.
-    case accessLog(AccessLogRequest)
+    case accessLog(LogLineQuery)
     /// A query about the proxy of the named node: answered as that query is.
     case onNode(NodeName, NodeQuery)
     /// Which clients of a listener stay with which server, the newest entries up to a number: answered by

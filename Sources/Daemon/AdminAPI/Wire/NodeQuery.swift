@@ -1,4 +1,5 @@
 public import ClusterModel
+public import LoadBalancerModel
 
 /// A query about one node, which the local agent passes on to that node.
 public enum NodeQuery: Hashable, Codable, Sendable {
@@ -7,7 +8,7 @@ public enum NodeQuery: Hashable, Codable, Sendable {
     /// See `AdminRequest.exchanges`.
     case exchanges(listener: String?, last: Int)
     /// See `AdminRequest.accessLog`.
-    case accessLog(AccessLogRequest)
+    case accessLog(LogLineQuery)
     /// See `AdminRequest.reportPiece`.
     case reportPiece(ReportQuery)
     /// See `AdminRequest.nodeProgress`.

@@ -62,18 +62,15 @@ struct LoadBalancerQueries {
     }
 
     /// Asks the proxy for recent access log lines, for `haven lb log`.
-    func accessLog(_ request: AccessLogRequest, reply: @escaping AdminReply) {
+    func accessLog(_ request: LogLineQuery, reply: @escaping AdminReply) {
         if let failure = failure(ifUnknown: request.listener) { return reply(.failed(failure)) }
         let text: String = "haven-proxy on \(node) does not respond, or is being upgraded"
         let failure: AdminFailure = AdminFailure(.failed, text, remedy: "see haven lb status")
-        var query: LogLineQuery = LogLineQuery(listener: request.listener, last: request.last)
-        (query.statuses, query.follows, query.cursor) = (request.statuses, request.follows, request.cursor)
-        let pending: ProxyRequests.Request = ProxyRequests.Request { [query] in
-            try $0.logLines(query, deadline: $1)
+        let pending: ProxyRequests.Request = ProxyRequests.Request {
+            try $0.logLines(request, deadline: $1)
         } reply: { [node] (report: LogLineReport?) in
             guard let report else { return reply(.failed(failure)) }
-            let lines: [AccessLogView.Line] = report.lines.map { AccessLogView.Line(time: $0.time, text: $0.text) }
-            var view: AccessLogView = AccessLogView(node: node, lines: lines, cursor: report.cursor)
+            var view: AccessLogView = AccessLogView(node: node, lines: report.lines, cursor: report.cursor)
             (view.skipped, view.hasMore) = (report.skipped, report.hasMore)
             reply(.accessLog(view))
         }

@@ -42,7 +42,7 @@ struct RecentLines {
                 report.skipped += 1
                 continue
             }
-            report.lines.append(LogLineReport.Line(time: record.time, text: String(decoding: copy, as: UTF8.self)))
+            report.lines.append(AccessLogLine(time: record.time, text: String(decoding: copy, as: UTF8.self)))
             bytes += copy.count
         }
         return report

@@ -10,7 +10,9 @@ struct TLSFault: Error, CustomStringConvertible {
     let description: String
     var missing: MissingFile?
 
-    init(_ description: String, missing: MissingFile? = nil) { (self.description, self.missing) = (description, missing) }
+    init(_ description: String, missing: MissingFile? = nil) {
+        (self.description, self.missing) = (description, missing)
+    }
 
     /// What libssl says of the last failure; it names no secret.
     init(_ what: String, path: String) {

@@ -69,7 +69,7 @@ struct ActionParser {
             try words.require("the pool", usage: "POOL [if CONDITION]"),
             of: "the pool name"
         )
-        if name.isLiteral { collector.add(pool: name.literalText) } else { collector.addComputedPool() }
+        if name.isLiteral { collector.add(pool: name.literalText) }
         return .usePool(name)
     }
 

@@ -10,7 +10,6 @@
 int accept4(int socket, struct sockaddr *address, socklen_t *length, int flags);
 int pipe2(int ends[2], int flags);
 ssize_t splice(int from, int64_t *from_offset, int to, int64_t *to_offset, size_t length, unsigned flags);
-int memfd_create(const char *name, unsigned flags);
 int setns(int fd, int kind);
 int unshare(int flags);
 int setresuid(uid_t real, uid_t effective, uid_t saved);
