@@ -133,5 +133,5 @@ final class HandoverRig {
 }
 
 extension ProxySupervisor {
-    var warnings: [String] { findings.map(\.message) + drainNotices }
+    var warnings: [String] { findings().map(\.message) + drainNotices }
 }

@@ -1,6 +1,7 @@
 import AdminAPI
 import AdminIO
 import Foundation
+import LoadBalancerModel
 import Primitives
 import ReplicatedState
 import TestSupport
