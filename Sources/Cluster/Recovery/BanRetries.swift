@@ -74,8 +74,8 @@ struct BanRetries: Sendable {
             )
             let time: Instant = due[subject] ?? round.now + backOff
             due[subject] = round.now < time ? time : nil
-            if time > round.now { round.wake(at: time) } else { round.runAgain() }
-            guard round.now >= time else { continue }
+            guard round.isDue(time) else { continue }
+            round.runAgain()
             retries[subject, default: 0] += 1
             for ban in list { lifted[ban] = round.state.failures[ban.resource]?[ban.node] }
         }

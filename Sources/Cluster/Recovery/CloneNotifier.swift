@@ -69,7 +69,7 @@ struct CloneNotifier: Sendable {
         let number: UInt64 = delivery.notification.number
         let open: Set<NodeID> = delivery.open.filter { clone.census.listeners[$0]?.heard ?? number < number }
         clone.delivery?.open = open
-        guard open.isEmpty || round.now >= delivery.deadline else { return round.wake(at: delivery.deadline) }
+        guard open.isEmpty || round.isDue(delivery.deadline) else { return }
         (clone.delivery, clone.silent) = (nil, open)
     }
 

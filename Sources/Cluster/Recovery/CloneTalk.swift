@@ -130,8 +130,7 @@ struct CloneTalk: Sendable {
         let rest: Set<Step> = open.listed.filter { $0.operation == open.operation }
             .subtracting(happened(open.operation))
         let running: Set<Step> = rest.intersection(outlook.inProgress.union(wishes))
-        if let deadline: Instant = running.compactMap({ open.released[$0] }).max(), round.now < deadline {
-            round.wake(at: deadline)
+        if let deadline: Instant = running.compactMap({ open.released[$0] }).max(), !round.isDue(deadline) {
             return true
         }
         return rest.contains { open.released[$0] == nil && outlook.expected.contains($0) } && outlook.isBusy
@@ -141,8 +140,7 @@ struct CloneTalk: Sendable {
     private mutating func mayWait(_ outlook: CloneOutlook, _ round: inout Round) -> Bool {
         let since: Instant = waitingSince ?? round.now
         waitingSince = since
-        round.wake(at: since + outlook.timeout)
-        return round.now < since + outlook.timeout
+        return !round.isDue(since + outlook.timeout)
     }
 
     private mutating func beginTransition() { (before, done, isAborted) = (Set(known.keys), [], false) }

@@ -25,7 +25,7 @@ struct FailureTimers: Sendable {
                 let place: FailurePlace = FailurePlace(resource: resource, node: node)
                 let since: Instant = known[place].flatMap { $0.record == record ? $0.since : nil } ?? round.now
                 times[place] = (record, since)
-                if round.now >= since + timeout { result.append(place) } else { round.wake(at: since + timeout) }
+                if round.isDue(since + timeout) { result.append(place) }
             }
         }
         known = times
@@ -47,9 +47,8 @@ struct FailureTimers: Sendable {
             )
             pauses[resource] = (assignment.epoch, round.now + pause)
         }
-        guard let until: Instant = pauses[resource]?.until, round.now < until else { return false }
-        round.wake(at: until)
-        return true
+        guard let until: Instant = pauses[resource]?.until else { return false }
+        return !round.isDue(until)
     }
 
     /// Drops the back-offs of assignments that are over.

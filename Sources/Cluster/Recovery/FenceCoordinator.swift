@@ -284,16 +284,13 @@ struct FenceCoordinator: Sendable {
             target.view.holdsLease || round.state.configuration.isInMaintenance(target.node)
             || round.state.isProvenDead(target.node, target.incarnation)
         if !isOver, let since: Instant = target.view.presentSince {
-            round.wake(at: since + CoreTimes.returnTime)
-            isOver = round.now >= since + CoreTimes.returnTime
+            isOver = round.isDue(since + CoreTimes.returnTime)
         }
         if isOver { grace.reset(target.node) }
     }
 
     private mutating func stepDown(because resource: ResourceName?, _ round: inout Round) {
-        if let steppedDownAt, round.now < steppedDownAt + CoreTimes.relocationPause {
-            return round.wake(at: steppedDownAt + CoreTimes.relocationPause)
-        }
+        if let steppedDownAt, !round.isDue(steppedDownAt + CoreTimes.relocationPause) { return }
         steppedDownAt = round.now
         round.wake(at: round.now + CoreTimes.relocationPause)
         round.effects.append(.stepDown(.mustBeFenced(because: resource)))

@@ -80,9 +80,7 @@ struct FenceTarget {
     /// Only the fence waits: what needs no more than the end of a lease is recovered meanwhile.
     func mayBeReachedElsewhere(_ round: inout Round) -> Bool {
         guard heardElsewhere != nil, let since: Instant = view.lostSince else { return false }
-        let end: Instant = since + CoreTimes.heardElsewherePatience
-        guard round.now < end else { return false }
-        round.wake(at: end)
+        if round.isDue(since + CoreTimes.heardElsewherePatience) { return false }
         round.conditions.append(.fencePostponed(node))
         return true
     }
@@ -97,9 +95,7 @@ struct FenceTarget {
         }
         let heard: Incarnation? = view.heard ?? heardElsewhere.map { max(incarnation, $0) }
         if let heard, heard <= watchdog.incarnation { return false }
-        let over: Instant = max(leaseOverAt, recoverByLeaseAt) + watchdog.patience
-        round.wake(at: over)
-        return round.now >= over
+        return round.isDue(max(leaseOverAt, recoverByLeaseAt) + watchdog.patience)
     }
 
     /// When no lease is left that anybody can have granted to it; nil while it may get one.

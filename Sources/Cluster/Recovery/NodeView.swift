@@ -104,9 +104,7 @@ struct NodeView {
     func unprovenLease(of node: NodeID, _ round: inout Round) -> BlockReason {
         // Timed pledges are over by then.
         let overdue: Instant = (lostSince ?? round.now) + CoreTimes.longestLease * 2
-        guard round.now < overdue else { return .mayBeKept(node) }
-        round.wake(at: overdue)
-        return .waitsForLease(node)
+        return round.isDue(overdue) ? .mayBeKept(node) : .waitsForLease(node)
     }
 
     /// Has its instructions repeated at once, which it answers with a report.

@@ -24,9 +24,7 @@ struct PromotionTurns: Sendable {
         asked.insert(instance)
         let since: Instant = turns[instance].flatMap { $0.phase == phase ? $0.since : nil } ?? round.now
         turns[instance] = (phase, since)
-        let end: Instant = since + (phase == .pending ? CoreTimes.bootWait : CoreTimes.promotionTurn)
-        round.wake(at: end)
-        return round.now < end
+        return !round.isDue(since + (phase == .pending ? CoreTimes.bootWait : CoreTimes.promotionTurn))
     }
 
     /// Forgets the instances that this round has not asked about.

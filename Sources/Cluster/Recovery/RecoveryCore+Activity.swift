@@ -94,10 +94,8 @@ extension RecoveryCore {
                 let spent: Duration = absences.graceSpent(by: node, electedAt: recoverByLeaseAt, in: round.state)
                 if !faults.forgetKillDelay { over = over + RecoveryLimits.withClockError(delay) - spent }
             }
-            over = max(over, silentAt)
-            guard round.now < over else { return isTaken(resource) ? .stillAnswers : nil }
-            round.wake(at: over)
-            return .waitsForLease(node)
+            guard round.isDue(max(over, silentAt)) else { return .waitsForLease(node) }
+            return isTaken(resource) ? .stillAnswers : nil
         case .fencing:
             return untilProvenOff(node, assignment.incarnation, &round)
         }

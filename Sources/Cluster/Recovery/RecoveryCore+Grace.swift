@@ -79,8 +79,7 @@ extension RecoveryCore {
         } else {
             return false
         }
-        round.wake(at: since + round.state.graceTimes.fence)
-        return round.now < since + round.state.graceTimes.fence
+        return !round.isDue(since + round.state.graceTimes.fence)
     }
 
     private func outlastsLease(_ unit: ResourceName, _ graph: ColocationGraph, _ state: ClusterState) -> Bool {

@@ -84,10 +84,8 @@ extension RecoveryCore {
         }
         if holdsLease { return .available }
         let patience = (view.leaselessSince ?? round.now) + CoreTimes.leasePatience
-        guard round.now < patience else { return .unavailable(.withoutLease) }
         // Leases begin with the next heartbeat, so orders may already be on their way.
-        round.wake(at: patience)
-        return .available
+        return round.isDue(patience) ? .unavailable(.withoutLease) : .available
     }
 
     /// Places everything anew when anything that placement looks at has changed.

@@ -54,7 +54,7 @@ extension RecoveryCore {
             if last.answered { return }
             // A report that came after the sheet and does not answer it was made by a node that refused the sheet.
             let interval = RecoveryLimits.repetition(of: sheet, seen: seen)
-            guard round.now >= last.at + interval else { return round.wake(at: last.at + interval) }
+            guard round.isDue(last.at + interval) else { return }
         }
         sheet.answers = seen
         nodes[node]?.sent = SentSheet(sheet: sheet, at: round.now, answered: false)

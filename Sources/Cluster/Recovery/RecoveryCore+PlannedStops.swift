@@ -130,10 +130,9 @@ extension RecoveryCore {
             return !drains.isSkipped(unit, assignment)
         }
         let deadline: Instant = drains.deadline(of: drain, timeout: timeout, now: round.now)
-        guard !drains.isSkipped(unit, assignment), round.now < deadline else { return false }
+        guard !drains.isSkipped(unit, assignment) else { return false }
         let isBusy: Bool = nodes.values.contains { $0.holdsLease && $0.report?.drainedThrough ?? 0 < drain.id }
-        if isBusy { round.wake(at: deadline) }
-        return isBusy
+        return isBusy && !round.isDue(deadline)
     }
 
     /// Whether a unit works and only has to make way.

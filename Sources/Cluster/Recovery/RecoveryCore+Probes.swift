@@ -128,8 +128,7 @@ extension RecoveryCore {
         else { return .stop }
         if let since: Instant = view.leaselessSince {
             let end: Instant = since + (resource.isAddress ? CoreTimes.returnTime : CoreTimes.adoptionTimeout)
-            round.wake(at: end)
-            return round.now < end || !report.probed ? .wait : .stop
+            return !round.isDue(end) || !report.probed ? .wait : .stop
         }
         guard round.state.incarnations[node] == report.incarnation else { return .wait }
         if resource.isAddress { return .adopt }

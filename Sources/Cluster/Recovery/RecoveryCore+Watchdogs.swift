@@ -34,7 +34,6 @@ extension RecoveryCore {
             round.state.lacksFencing(node)
         else { return false }
         let end = (view.leasedSince ?? view.leaselessSince ?? round.now) + CoreTimes.watchdogArming
-        round.wake(at: end)
-        return round.now < end
+        return !round.isDue(end)
     }
 }

@@ -190,7 +190,7 @@ public struct RecoveryCore: Sendable {
         proposeAdoptions(&round)
         if isInSafeMode {
             decideInSafeMode(&round)
-        } else if isSettled(now: now, &round), !awaitsAbsentNodes(&round) {
+        } else if isSettled(&round), !awaitsAbsentNodes(&round) {
             judgeFindings(&round)
             replan(&round)
             plannedVersion = state.version
@@ -243,10 +243,9 @@ public struct RecoveryCore: Sendable {
     /// Whether every node that is heard can take part in decisions, or had the time to.
     ///
     /// Until then nothing is moved: a decision on half of the picture would be corrected by a second move.
-    private func isSettled(now: Instant, _ round: inout Round) -> Bool {
+    private func isSettled(_ round: inout Round) -> Bool {
         let isCold = round.state.assignments.isEmpty
         let end = startedAt + (isCold ? CoreTimes.coldSettleTime : CoreTimes.settleTime)
-        guard now < end else { return true }
         let isSettled = round.state.configuration.nodes.allSatisfy { node in
             switch nodes[node.id]?.liveness {
             case nil: false
@@ -254,8 +253,7 @@ public struct RecoveryCore: Sendable {
             case .alive: nodes[node.id]?.report.map { $0.probed || !isCold } ?? false
             }
         }
-        if !isSettled { round.wake(at: end) }
-        return isSettled
+        return isSettled || round.isDue(end)
     }
 
     /// Proposes a change unless it is under way.
@@ -292,6 +290,12 @@ struct Round {
 
     /// Asks for another round as soon as this one has ended.
     mutating func runAgain() { wake(at: now + .nanoseconds(1)) }
+
+    /// Whether that moment has come; if not, asks for another round then.
+    mutating func isDue(_ time: Instant) -> Bool {
+        wake(at: time)
+        return now >= time
+    }
 
     /// Asks for another round then; a moment that has passed asks for nothing.
     mutating func wake(at time: Instant) {
