@@ -61,8 +61,7 @@ extension NodeExecutor {
     ) {
         if cell.operation != nil {
             let (mayDrain, isDue): (Bool, Bool) = (drainTimeout(of: cell) != nil, !cell.isWanted && isStopDue(cell))
-            if let effect = cell.interruptOperation(mayDrain: mayDrain, isStopDue: isDue) { effects.append(effect) }
-            return
+            return cell.interruptOperation(mayDrain: mayDrain, isStopDue: isDue, into: &effects)
         }
         if cell.resource.isAddress, serveClaim(&cell, &pass, into: &effects) { return }
         if abandonIfDue(&cell, pass.now, into: &effects) || delegatesStop(&cell, &pass) { return }

@@ -78,10 +78,7 @@ extension NodeExecutor {
             if dependent.awaitsInstanceStop { continue }
             if dependent.phase == .running { dependent.phase = .stopping(.restart) }
             if let operation = dependent.operation {
-                if operation.kind == .monitor || operation.kind == .start, !operation.isCancelled {
-                    dependent.operation?.isCancelled = true
-                    effects.append(.cancel(operation: operation.id))
-                }
+                if operation.kind == .monitor || operation.kind == .start { dependent.cancelOperation(into: &effects) }
             } else if dependent.phase == .stopping(.restart) {
                 stopIfPermitted(&dependent, now: now, into: &effects)
             }
@@ -121,10 +118,7 @@ extension NodeExecutor {
         guard let part = otherParts(of: cell).first(where: { cells[$0]?.operation != nil }),
             let operation = cells[part]?.operation
         else { return false }
-        if operation.kind.yieldsToStop, !operation.isCancelled, isStopDue(cell) {
-            cells[part]?.operation?.isCancelled = true
-            effects.append(.cancel(operation: operation.id))
-        }
+        if operation.kind.yieldsToStop, isStopDue(cell) { cells[part]?.cancelOperation(into: &effects) }
         return true
     }
 }

@@ -94,9 +94,8 @@ extension NodeExecutor {
         cell.wanted = nil
         cell.isVoid = !cell.isDown && cell.phase != .unprobed
         if case .pausing = cell.phase { cell.close(.stopped) }
-        if let operation = cell.operation, !operation.isCancelled, !operation.isClaim, operation.kind.isCutShort {
-            cell.operation?.isCancelled = true
-            effects.append(.cancel(operation: operation.id))
+        if let operation = cell.operation, !operation.isClaim, operation.kind.isCutShort {
+            cell.cancelOperation(into: &effects)
         }
         cells[name] = cell
     }

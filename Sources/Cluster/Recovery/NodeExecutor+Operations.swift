@@ -79,10 +79,7 @@ extension NodeExecutor {
         into effects: inout [ExecutorEffect]
     ) -> Bool {
         guard var cell = cells[resource], cell.phase == .running, cell.startedBy == startedBy else { return false }
-        if let operation = cell.operation, !operation.isCancelled {
-            cell.operation?.isCancelled = true
-            effects.append(.cancel(operation: operation.id))
-        }
+        cell.cancelOperation(into: &effects)
         // It has to stop anyway, and the guard may have been faster.
         if cell.isVoid { cell.isReviewed = true }
         failRunning(&cell, OperationFailure(exit: reason), now: now)

@@ -18,19 +18,24 @@ extension ResourceCell {
     /// Whether its stop may still be waiting for a drain.
     var isDraining: Bool { operation.map { $0.drains && !$0.isCancelled } == true && phase == .stopping(.rest) }
 
+    /// Cancels the running operation, unless it is cancelled already.
+    mutating func cancelOperation(into effects: inout [ExecutorEffect]) {
+        guard let running: RunningOperation = operation, !running.isCancelled else { return }
+        operation?.isCancelled = true
+        effects.append(.cancel(operation: running.id))
+    }
+
     /// Cancels the running operation if it delays what is due, or aborts a drain whose move was called off.
-    mutating func interruptOperation(mayDrain: Bool, isStopDue: Bool) -> ExecutorEffect? {
-        guard let running: RunningOperation = operation, !running.isCancelled else { return nil }
+    mutating func interruptOperation(mayDrain: Bool, isStopDue: Bool, into effects: inout [ExecutorEffect]) {
+        guard let running: RunningOperation = operation, !running.isCancelled else { return }
         if isDraining, mayDrain, !running.isAborted, isWanted, wanted ?? 0 > epoch {
             operation?.isAborted = true
-            return .abortStop(operation: running.id)
+            return effects.append(.abortStop(operation: running.id))
         }
         // Everything else ends by itself or was cut short with the lease.
         let delaysStart: Bool = running.kind == .probe && isDown && isWanted && !running.isRequestedProbe
         let delaysStop: Bool = running.kind.yieldsToStop && !isWanted && isStopDue
-        guard running.drains && !mayDrain || delaysStart || delaysStop else { return nil }
-        operation?.isCancelled = true
-        return .cancel(operation: running.id)
+        if running.drains && !mayDrain || delaysStart || delaysStop { cancelOperation(into: &effects) }
     }
 
     mutating func endStop(_ outcome: OperationOutcome, _ after: AfterStop, now: Instant) {
