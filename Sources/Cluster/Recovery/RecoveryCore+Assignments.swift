@@ -191,8 +191,8 @@ extension RecoveryCore {
         _ plan: PlacementPlan,
         _ round: inout Round
     ) {
-        var places = held.mapValues(\.node)
-        keepAssignmentsUnderWay(held, &places, round.now)
+        keepAssignmentsUnderWay(held, round.now)
+        var places: [ResourceName: NodeID] = held.mapValues(\.node).merging(underWay) { $1 }
         var former: [ResourceName: ResourceName]?
         var batch: [NewAssignment] = []
         for resource in startOrder where places[resource] == nil {
@@ -254,18 +254,11 @@ extension RecoveryCore {
 
     /// Counts assignments that were proposed and not applied yet as made, even if the plan has changed meanwhile: they
     /// will be applied, and what is decided now must fit them.
-    mutating func keepAssignmentsUnderWay(
-        _ held: [ResourceName: Assignment],
-        _ places: inout [ResourceName: NodeID],
-        _ now: Instant
-    ) {
+    mutating func keepAssignmentsUnderWay(_ held: [ResourceName: Assignment], _ now: Instant) {
         underWay = underWay.filter { resource, _ in
             held[resource] == nil && proposals.isUnderWay(.assign(resource), now: now)
         }
-        for (resource, node) in underWay {
-            _ = proposals.want(.assign(resource), now: now)
-            places[resource] = node
-        }
+        for resource in underWay.keys { _ = proposals.want(.assign(resource), now: now) }
     }
 
     /// What keeps a resource from being given to a node now: colocations, room and orders.

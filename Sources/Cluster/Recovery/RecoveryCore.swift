@@ -205,8 +205,7 @@ public struct RecoveryCore: Sendable {
             noteAwaitedPrimaries(&round)
         } else {
             // They will be applied all the same, so the next plan must not propose others in their place.
-            var places: [ResourceName: NodeID] = [:]
-            keepAssignmentsUnderWay(state.assignments.filter { underWay[$0] == $1.node }, &places, now)
+            keepAssignmentsUnderWay(state.assignments.filter { underWay[$0] == $1.node }, now)
         }
         decideOrders(&round)
         decideLeases(&round)
