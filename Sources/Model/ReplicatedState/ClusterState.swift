@@ -120,26 +120,14 @@ public struct ClusterState: Hashable, Codable, Sendable {
         assignments = [:]
         lastEpoch = 0
         requirementsEpoch = 0
-        frozenEpoch = nil
         failures = [:]
         countedFailures = [:]
         incarnations = [:]
         departures = [:]
         fences = [:]
-        pastFences = nil
         moves = [:]
-        standingOrders = nil
         answered = []
-        formerProfile = nil
-        keys = nil
-        stopped = nil
-        operatorChanges = nil
-        strays = nil
-        historiesGone = nil
         self.level = level
-        watchdogs = nil
-        watchdogVersion = nil
-        recorded = nil
     }
 
     /// The level of the protocol that entries of the log may need.
