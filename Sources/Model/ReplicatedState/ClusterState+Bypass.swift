@@ -80,10 +80,8 @@ extension ClusterState {
 
     mutating func endBypass(where isOver: (NodeID) -> Bool) {
         let hasWriteOff: Bool = writtenOff?.isEmpty == false
-        bypassed?.removeAll(where: isOver)
-        if bypassed?.isEmpty == true { bypassed = nil }
-        writtenOff?.removeAll(where: isOver)
-        if writtenOff?.isEmpty == true { writtenOff = nil }
+        bypassed.orEmpty.removeAll(where: isOver)
+        writtenOff.orEmpty.removeAll(where: isOver)
         closeAttributeHandover(hasWriteOff: hasWriteOff)
     }
 }

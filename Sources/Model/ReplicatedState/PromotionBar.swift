@@ -46,10 +46,10 @@ extension ClusterState {
 
     mutating func update(_ update: PromotionBar.Update) -> RequestAnswer {
         switch update {
-        case .lift(let bars): removePromotionBars(where: bars.contains)
+        case .lift(let bars): promotionBars.orEmpty.removeAll(where: bars.contains)
         case .set(let bar, let source):
             if let reason: String = objection(to: bar, from: source) { return .refused(reason) }
-            removePromotionBars { $0.resource == bar.resource && $0.node == bar.node }
+            promotionBars.orEmpty.removeAll { $0.resource == bar.resource && $0.node == bar.node }
             promotionBars = (promotionBars ?? []) + [bar]
         }
         return .applied(version)
@@ -57,14 +57,9 @@ extension ClusterState {
 
     /// Drops the bars of resources and nodes that the configuration no longer has.
     mutating func prunePromotionBars() {
-        removePromotionBars { [configuration] in
+        promotionBars.orEmpty.removeAll { [configuration] in
             configuration.resource(named: $0.resource) == nil || configuration.node($0.node) == nil
         }
-    }
-
-    private mutating func removePromotionBars(where isOver: (PromotionBar) -> Bool) {
-        promotionBars?.removeAll(where: isOver)
-        if promotionBars?.isEmpty == true { promotionBars = nil }
     }
 
     private func objection(to bar: PromotionBar, from source: NodeID) -> String? {

@@ -53,8 +53,7 @@ public struct RecordedAttributes: Hashable, Codable, Sendable {
     /// Makes a change.
     public mutating func make(_ change: AttributeChange) {
         self[change.owner][change.name] = change.value
-        imported?.removeAll { $0.owner == change.owner && $0.name == change.name }
-        if imported?.isEmpty == true { imported = nil }
+        imported.orEmpty.removeAll { $0.owner == change.owner && $0.name == change.name }
     }
 
     /// Why a change cannot be made; nil when it can.

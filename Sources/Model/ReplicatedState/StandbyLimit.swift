@@ -17,7 +17,7 @@ extension ClusterState {
     public func isInStandby(_ node: Node) -> Bool { node.standby || failures.standbyCause(of: node.id) != nil }
 
     mutating func limitStandby(of node: NodeID, _ isLimited: Bool, at now: Int64) {
-        endStandbyLimits { $0 == node }
+        standbyLimits.orEmpty.removeAll { $0.node == node }
         if isLimited { standbyLimits = (standbyLimits ?? []) + [StandbyLimit(node: node, renewedAt: now)] }
     }
 
@@ -33,14 +33,9 @@ extension ClusterState {
 
     /// A limit ends with its standby, so that it cannot end a later one.
     mutating func endStandbyLimits(since former: ClusterConfiguration) {
-        endStandbyLimits { [configuration] in
-            former.node($0)?.standby == true && configuration.node($0)?.standby != true
+        standbyLimits.orEmpty.removeAll { [configuration] in
+            former.node($0.node)?.standby == true && configuration.node($0.node)?.standby != true
         }
-    }
-
-    private mutating func endStandbyLimits(where isOver: (NodeID) -> Bool) {
-        standbyLimits?.removeAll { isOver($0.node) }
-        if standbyLimits?.isEmpty == true { standbyLimits = nil }
     }
 
     /// The change that ends an expired limit, and the standby if it has begun.

@@ -156,13 +156,13 @@ extension ClusterState {
     /// Ends what was ordered about a resource and one node, or all of it with a move that is under way.
     mutating func clear(_ resource: ResourceName, _ node: NodeID?) -> RequestAnswer {
         if node == nil { moves[unit(orderedAs: resource)] = nil }
-        endOrders { $0.resource == resource && (node == nil || $0.node == node) }
+        standingOrders.orEmpty.removeAll { $0.resource == resource && (node == nil || $0.node == node) }
         return .applied(version)
     }
 
     /// Drops orders about what no longer exists; what is cloned is moved nowhere, and may be banned from a node.
     mutating func forgetOrders(except resources: Set<ResourceName>, _ nodes: Set<NodeID>) {
-        endOrders { [self] order in
+        standingOrders.orEmpty.removeAll { [self] order in
             let resource: ResourceName = unit(orderedAs: order.resource)
             let isBannedClone = order.kind == .ban && configuration.clone(of: resource) != nil
             return !resources.contains(resource) && !isBannedClone || !nodes.contains(order.node)
@@ -172,7 +172,7 @@ extension ClusterState {
 
     /// Ends what was to hold until a node is back.
     mutating func endOrders(awaiting node: NodeID, with incarnation: Incarnation) {
-        endOrders { $0.awaited.map { $0.node == node && $0.incarnation < incarnation } ?? false }
+        standingOrders.orEmpty.removeAll { $0.awaited.map { $0.node == node && $0.incarnation < incarnation } ?? false }
     }
 
     private mutating func add(_ order: StandingOrder, until end: OrderEnd?, leaving node: NodeID) {
@@ -192,12 +192,6 @@ extension ClusterState {
 
     private mutating func endOrders(of resource: ResourceName, where isOver: (StandingOrder) -> Bool) {
         guard standingOrders != nil else { return }
-        endOrders { [self] in isOver($0) && unit(orderedAs: $0.resource) == resource }
-    }
-
-    private mutating func endOrders(where isOver: (StandingOrder) -> Bool) {
-        guard let orders = standingOrders else { return }
-        let left = orders.filter { !isOver($0) }
-        standingOrders = left.isEmpty ? nil : left
+        standingOrders.orEmpty.removeAll { [self] in isOver($0) && unit(orderedAs: $0.resource) == resource }
     }
 }

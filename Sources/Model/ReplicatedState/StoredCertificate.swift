@@ -73,8 +73,7 @@ extension ClusterState {
     mutating func removeCertificate(_ path: String, force: Bool) -> RequestAnswer {
         let users: [String] = force ? [] : users(ofCertificate: path)
         guard users.isEmpty else { return .refused(StoredCertificate.inUse(path, by: users)) }
-        certificates?.removeAll { $0.path == path }
-        if certificates?.isEmpty == true { certificates = nil }
+        certificates.orEmpty.removeAll { $0.path == path }
         return .applied(version)
     }
 }
