@@ -1,4 +1,5 @@
 import AdminAPI
+import NodeCore
 import Primitives
 import Recovery
 import Supervision
@@ -28,12 +29,13 @@ struct InboxTests {
         let inbox = try Mailbox<AgentNews>(limit: AgentLoop.inboxCapacity)
         for _ in 0...AgentLoop.inboxCapacity { inbox.put(.remark("")) }
         try #require(inbox.dropped == 1)
-        inbox.put(.fenceEnded(NodeID(2), 7, failure: nil, devices: ["bmc"]))
+        inbox.put(.input(.fenceEnded(node: NodeID(2), incarnation: 7, failure: nil, devices: ["bmc"])))
         inbox.put(.disk(.failing("full")))
         inbox.drain { _ in false }
         let rest = Array(inbox.takeAll().dropFirst(AgentLoop.inboxCapacity - 1))
         try #require(rest.count == 2)
-        guard case .fenceEnded(NodeID(2), 7, nil, ["bmc"], _, _) = rest[0], case .disk(.failing("full")) = rest[1]
+        guard case .input(.fenceEnded(NodeID(2), 7, nil, ["bmc"], _, _)) = rest[0],
+            case .disk(.failing("full")) = rest[1]
         else {
             Issue.record("other events arrived: \(rest)")
             return

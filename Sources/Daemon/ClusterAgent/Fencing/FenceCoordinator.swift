@@ -47,7 +47,7 @@ final class FenceCoordinator {
     /// Starts fencing a node, if it is still configured.
     func fence(_ node: NodeID, _ incarnation: Incarnation, plan: FencingPlan, configuration: ClusterConfiguration) {
         guard let name = configuration.node(node)?.name else {
-            inbox.put(.fenceEnded(node, incarnation, failure: "the node was removed", devices: []))
+            inbox.put(.input(.fenceEnded(node: node, incarnation: incarnation, failure: "the node was removed")))
             return
         }
         let timeout: Duration = configuration.properties.stonithTimeout.duration
@@ -55,7 +55,7 @@ final class FenceCoordinator {
     }
 
     func readPower(_ query: PowerQuery, of name: NodeName, by plan: FencingPlan) {
-        fences.runner.readPower(of: name, by: plan) { [inbox] in inbox.put(.powerRead(query, isOff: $0)) }
+        fences.runner.readPower(of: name, by: plan) { [inbox] in inbox.put(.input(.powerRead(query, isOff: $0))) }
     }
 
     func powerOn(_ node: NodeID, named name: NodeName, by devices: [FenceDevice]) {

@@ -43,21 +43,20 @@ final class FenceDesk: Sendable {
                     let names = devices.joined(separator: " and ")
                     let rest = staysOff ? ", and stays off" : ""
                     inbox.put(.remark("\(order.name) was powered off by \(names) in \(took.milliseconds) ms\(rest)"))
-                    inbox.put(
-                        .fenceEnded(
-                            order.node,
-                            order.incarnation,
-                            failure: nil,
-                            devices: devices,
-                            offAfter: offAfter,
-                            timeToOff: Milliseconds(timeToOff.milliseconds)
-                        )
+                    let verified: NodeInput = .fenceEnded(
+                        node: order.node,
+                        incarnation: order.incarnation,
+                        failure: nil,
+                        devices: devices,
+                        offAfter: offAfter,
+                        timeToOff: Milliseconds(timeToOff.milliseconds)
                     )
+                    inbox.put(.input(verified))
                     // Nothing more is said of a node that stays off.
                     if staysOff { _ = table.content.withLock { $0.orders.removeValue(forKey: number) } }
                 case .failed(let reason):
                     _ = table.content.withLock { $0.orders.removeValue(forKey: number) }
-                    inbox.put(.fenceEnded(order.node, order.incarnation, failure: reason, devices: []))
+                    inbox.put(.input(.fenceEnded(node: order.node, incarnation: order.incarnation, failure: reason)))
                 }
             case .poweredOn(let number, let failure):
                 guard let order = table.content.withLock({ $0.orders.removeValue(forKey: number) }) else { return }
@@ -127,7 +126,7 @@ final class FenceDesk: Sendable {
             }
         }
         let round: CheckRound = CheckRound(checks) { [inbox] in
-            inbox.put(.fenceDevicesChecked(number: number, failure: $0))
+            inbox.put(.input(.fenceDevicesChecked(number: number, failure: $0)))
         }
         for (name, checkup) in devices { runner.check(checkup) { round.take(name, $0) } }
     }
@@ -136,7 +135,7 @@ final class FenceDesk: Sendable {
     func check(number: UInt64, _ checkup: DeviceCheckup) {
         let began: Instant = Clock.monotonic()
         runner.check(checkup) { [inbox] result in
-            inbox.put(.powerReadings(PowerReadings(checkup.device, result, began: began)))
+            inbox.put(.input(.powerReadings(PowerReadings(checkup.device, result, began: began))))
             inbox.put(.deviceChecked(number: number, CheckResult(result)))
         }
     }

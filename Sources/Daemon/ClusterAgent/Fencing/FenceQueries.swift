@@ -79,7 +79,7 @@ struct FenceQueries {
             let began: Instant = Clock.monotonic()
             runner.check(DeviceCheckup(device, nodes: device.targets.keys.sorted())) { [inbox, state] result in
                 let readings: PowerReadings = PowerReadings(device, result, began: began)
-                inbox.put(.powerReadings(readings))
+                inbox.put(.input(.powerReadings(readings)))
                 inbox.put(.deviceAsked(device, CheckResult(result)))
                 var view: FenceCheckView = FenceCheckView(device.name, result)
                 view.failure = view.failure ?? conflict.map { "\($0); \(PlugConflict.remedy)" }

@@ -218,7 +218,6 @@ final class AgentLoop {
         case .stopRecorded(let uid, let reply): stopAllAgents(uid: uid, reply: reply)
         case .peerResponse(let response, let id, let peer): respond(response, id: id, to: peer)
         case .disk(.written(let receipt)): feed(.persisted(receipt))
-        case .snapshot(let index, let data): feed(.snapshot(upTo: index, data: data))
         case .disk(.failing(let reason)): feed(.writeFailed(reason))
         case .disk(.broken(let reason)): exit = .fault(reason)
         case .operationEnded(let resource, let operation, let outcome, let exitCode):
@@ -226,23 +225,11 @@ final class AgentLoop {
             resources.operationEnded(operation)
             timeline.operationEnded(resource, operation: operation, outcome, exitCode: exitCode, core: core)
             feed(.operationEnded(resource, operation: operation, outcome.withRole(from: exitCode)))
-        case .processExited(let resource, let startedBy, let reason):
-            feed(.processExited(resource, startedBy: startedBy, reason: reason))
-        case .fenceEnded(let node, let incarnation, let failure, let devices, let offAfter, let timeToOff):
-            if failure == nil { timeline.fenceVerified(node, incarnation, devices: devices, core: core) }
-            feed(
-                .fenceEnded(
-                    node: node,
-                    incarnation: incarnation,
-                    failure: failure,
-                    devices: devices,
-                    offAfter: offAfter,
-                    timeToOff: timeToOff
-                )
-            )
-        case .powerRead(let query, let isOff): feed(.powerRead(query, isOff: isOff))
-        case .fenceDevicesChecked(let number, let failure): feed(.fenceDevicesChecked(number: number, failure: failure))
-        case .powerReadings(let readings): feed(.powerReadings(readings))
+        case .input(let input):
+            if case .fenceEnded(let node, let incarnation, nil, let devices, _, _) = input {
+                timeline.fenceVerified(node, incarnation, devices: devices, core: core)
+            }
+            feed(input)
         case .deviceChecked(let number, let result): fencing.monitor(.ended(number: number, result), feed: feed)
         case .deviceAsked(let device, let result):
             fencing.monitor(.told(device, result), feed: feed)
@@ -260,7 +247,6 @@ final class AgentLoop {
             }
         case .debugStart(let resource, let status, let reply):
             resources.debugStart(resource, status: status, configuration: core.state.configuration, reply: reply)
-        case .touched(let resource): feed(.touched(resource))
         case .recalled(let response, let requester): finishHistoryQuery(response, for: requester)
         case .network(let event): if let input = addresses.handle(event, core: core) { feed(input) }
         case .timelineMessage(let message, let peers): timeline.send(message, to: peers)

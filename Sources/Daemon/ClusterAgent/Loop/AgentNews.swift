@@ -19,29 +19,12 @@ enum AgentNews: Sendable {
     case peerResponse(AdminResponse, id: Random128, to: NodeID)
     /// News of the disk.
     case disk(DiskWorker.Outcome)
-    /// A state as bytes, with the last entry of the log that is in it.
-    case snapshot(upTo: LogIndex, [UInt8])
+    /// A result that goes to the core as it is.
+    case input(NodeInput)
     /// An operation of the runner ended.
     case operationEnded(ResourceName, operation: UInt64, OperationOutcome, exitCode: Int32? = nil)
-    /// A supervised process ended by itself.
-    case processExited(ResourceName, startedBy: UInt64, reason: String)
-    /// An attempt to power a node off ended; no failure means verified off, by these devices.
-    case fenceEnded(
-        NodeID,
-        Incarnation,
-        failure: String?,
-        devices: [String],
-        offAfter: Instant? = nil,
-        timeToOff: Milliseconds? = nil
-    )
-    /// The power of a lost node was read, or (nil) could not be.
-    case powerRead(PowerQuery, isOff: Bool?)
-    /// The devices that a check asked for were asked; nil: each node's answered.
-    case fenceDevicesChecked(number: UInt64, failure: String?)
     /// A device that `FenceWatch` wanted asked was asked.
     case deviceChecked(number: UInt64, CheckResult)
-    /// The power states that a device check has read.
-    case powerReadings(PowerReadings)
     /// An operator had a device asked.
     case deviceAsked(FenceDevice, CheckResult)
     /// A fence device was asked for its nodes.
@@ -58,8 +41,6 @@ enum AgentNews: Sendable {
     case managerClaims(ManagerClaims)
     /// An operator wants a resource started here without the cluster, and this is how the cluster is.
     case debugStart(ResourceName, AdminResponse, reply: AdminReply)
-    /// An operator may have started a resource here without the cluster.
-    case touched(ResourceName)
     /// What this node decided when it led, for those who asked.
     case recalled(AdminResponse, for: DecisionHistory.Requester)
     /// What resource agents have said was written down, or not.

@@ -42,7 +42,7 @@ final class OperationDesk {
                 inbox.put(.operationEnded(end.resource, operation: end.operation, end.outcome, exitCode: end.exitCode))
                 if let remark = Self.remark(end) { inbox.put(.remark(remark)) }
             case .processExited(let resource, let startedBy, let reason):
-                inbox.put(.processExited(resource, startedBy: startedBy, reason: reason))
+                inbox.put(.input(.processExited(resource, startedBy: startedBy, reason: reason)))
             case .network(let event): inbox.put(.network(event))
             case .warning(let text): inbox.put(.warning(text))
             }

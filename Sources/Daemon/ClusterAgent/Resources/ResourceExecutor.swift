@@ -162,7 +162,7 @@ final class ResourceExecutor {
         log.notice("an operator starts \(unit) here with debug-start")
         let (nodeName, agentName): (NodeName, String) = (configuration.name(of: node), resource.kind.agentName)
         operations.runner.start(resource, by: agent) { [inbox] run in
-            inbox.put(.touched(unit))
+            inbox.put(.input(.touched(unit)))
             let view: AgentRunView = AgentRunView(
                 agentName: agentName,
                 node: nodeName,

@@ -33,7 +33,7 @@ final class NodeStorage {
 
     /// Encodes a state on another thread; the bytes arrive in the inbox.
     func encodeSnapshot(of state: ClusterState, upTo index: LogIndex) {
-        encoder.run { [inbox] in inbox.put(.snapshot(upTo: index, WireCodec.codec.encodeState(state))) }
+        encoder.run { [inbox] in inbox.put(.input(.snapshot(upTo: index, data: WireCodec.codec.encodeState(state)))) }
     }
 
     /// Makes the next agent start on another branch of the log.
