@@ -9,25 +9,11 @@ import Primitives
 import ReplicatedState
 import RequestCore
 import Supervision
-import Synchronization
 
 /// The core thread's side of alerts.
 ///
 /// It only hands values to the alert thread, and sends that thread's messages.
 final class AlertService {
-    /// Messages for peers.
-    ///
-    /// Only the newest for each is kept, because it supersedes the earlier ones.
-    private final class Outbox: Sendable {
-        let messages: Mutex<[NodeID: [UInt8]]> = Mutex([:])
-    }
-
-    private final class Handoff: Sendable {
-        let value: Mutex<NodeCore?>
-
-        init(_ node: NodeCore) { value = Mutex(node) }
-    }
-
     /// A test that has not begun.
     private struct WaitingTest {
         let id: Random128
@@ -47,7 +33,10 @@ final class AlertService {
 
     let statistics: AlertStatistics = AlertStatistics()
     private let worker: Worker<AlertWorker.Message>
-    private let outbox: Outbox = Outbox()
+    /// Messages for peers.
+    ///
+    /// Only the newest for each is kept, because it supersedes the earlier ones.
+    private let outbox: Locked<[NodeID: [UInt8]]> = Locked([:])
     private let links: PeerLinks
     private let inbox: Mailbox<AgentNews>
     /// What the alert thread has; nil until the log has been replayed.
@@ -70,13 +59,13 @@ final class AlertService {
             log: parts.log
         ) { [outbox, inbox] bytes, peer in
             // One wake-up for all, so that alerts cannot fill the inbox.
-            let isFirst: Bool = outbox.messages.withLock { $0.updateValue(bytes, forKey: peer) == nil && $0.count == 1 }
+            let isFirst: Bool = outbox.withLock { $0.updateValue(bytes, forKey: peer) == nil && $0.count == 1 }
             if isFirst { inbox.put(.alertMessages) }
         }
         // The thread keeps its closure, which must not keep the stored log alive.
-        let node: Handoff = Handoff(parts.core)
+        let node: Locked<NodeCore?> = Locked(parts.core)
         worker = try Worker(name: "alerts", limit: Self.mailboxLimit) { loop in
-            AlertWorker(context, node: node.value.withLock { $0.take() }, loop: loop).handle
+            AlertWorker(context, node: node.withLock { $0.take() }, loop: loop).handle
         }
         timeline.subscribe { [worker] in _ = worker.post(.events($0)) }
     }
@@ -105,7 +94,7 @@ final class AlertService {
     func receive(_ bytes: [UInt8], from peer: NodeID) { _ = worker.post(.peer(bytes, from: peer)) }
 
     func sendMessages() {
-        for (peer, bytes) in outbox.messages.withLock({ exchange(&$0, with: [:]) }) {
+        for (peer, bytes) in outbox.withLock({ exchange(&$0, with: [:]) }) {
             links.send(.alerts(bytes), to: peer, now: Clock.monotonic())
         }
     }

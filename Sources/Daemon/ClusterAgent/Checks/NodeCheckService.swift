@@ -14,10 +14,6 @@ import Timeline
 
 /// The core thread's side of node checks and notify scripts, which run on a thread of their own.
 final class NodeCheckService: Sendable {
-    private final class Results: Sendable {
-        let states: Mutex<[String: NodeCheckState]> = Mutex([Fitness.everyCheck: .uncertain])
-    }
-
     /// What the thread has been sent.
     private struct Posted {
         var version: ConfigurationVersion?
@@ -30,20 +26,20 @@ final class NodeCheckService: Sendable {
     private static let exitWait: DispatchTimeInterval = .seconds(5)
 
     private let worker: Worker<NodeCheckWorker.Message>
-    private let results: Results = Results()
+    private let results: Locked<[String: NodeCheckState]> = Locked([Fitness.everyCheck: .uncertain])
     private let posted: Mutex<Posted> = Mutex(Posted())
 
     init(node: NodeID, paths: AgentPaths, log: Logger) throws(SystemError) {
         worker = try Worker(name: "node-checks", limit: Self.mailboxLimit, isVital: true) { [results] loop in
             NodeCheckWorker(node: node, records: NotifyRecords(paths), loop: loop, log: log) { states in
-                results.states.withLock { $0 = states }
+                results.withLock { $0 = states }
             }
             .handle
         }
     }
 
     /// This node's results by the check's name; all are uncertain until the configuration is known.
-    var states: [String: NodeCheckState] { results.states.withLock { $0 } }
+    var states: [String: NodeCheckState] { results.withLock { $0 } }
 
     /// Passes on the configuration and the states of resources, unless the log is being replayed.
     func follow(_ core: NodeCore, now: Instant) {

@@ -15,7 +15,7 @@ final class FenceDesk: Sendable {
         var incarnation: Incarnation
     }
 
-    private struct Table {
+    private struct Table: Sendable {
         var next: UInt64 = 1
         var orders: [UInt64: Order] = [:]
     }
@@ -23,21 +23,17 @@ final class FenceDesk: Sendable {
     /// For questions of operators, which have nothing to do with orders.
     let runner: FenceRunner
     private let inbox: Mailbox<AgentNews>
-    private let table: SharedTable
-
     /// Shared with the runner's thread, which looks up whom an event is about.
-    private final class SharedTable: Sendable {
-        let content = Mutex(Table())
-    }
+    private let table: Locked<Table>
 
     init(searchPath: [String], memory: String, inbox: Mailbox<AgentNews>) throws(SystemError) {
-        let table = SharedTable()
+        let table: Locked<Table> = Locked(Table())
         self.table = table
         self.inbox = inbox
         runner = try FenceRunner(searchPath: searchPath, memory: memory) { event in
             switch event {
             case .ended(let number, let result):
-                guard let order = table.content.withLock({ $0.orders[number] }) else { return }
+                guard let order = table.withLock({ $0.orders[number] }) else { return }
                 switch result {
                 case .verified(let devices, let took, let staysOff, let offAfter, let timeToOff):
                     let names = devices.joined(separator: " and ")
@@ -53,13 +49,13 @@ final class FenceDesk: Sendable {
                     )
                     inbox.put(.input(verified))
                     // Nothing more is said of a node that stays off.
-                    if staysOff { _ = table.content.withLock { $0.orders.removeValue(forKey: number) } }
+                    if staysOff { _ = table.withLock { $0.orders.removeValue(forKey: number) } }
                 case .failed(let reason):
-                    _ = table.content.withLock { $0.orders.removeValue(forKey: number) }
+                    _ = table.withLock { $0.orders.removeValue(forKey: number) }
                     inbox.put(.input(.fenceEnded(node: order.node, incarnation: order.incarnation, failure: reason)))
                 }
             case .poweredOn(let number, let failure):
-                guard let order = table.content.withLock({ $0.orders.removeValue(forKey: number) }) else { return }
+                guard let order = table.withLock({ $0.orders.removeValue(forKey: number) }) else { return }
                 let text = failure.map { "could not be powered on again: \($0)" } ?? "was powered on again"
                 inbox.put(.remark("\(order.name) \(text)"))
             }
@@ -88,7 +84,7 @@ final class FenceDesk: Sendable {
     }
 
     private func open(_ order: Order) -> UInt64 {
-        table.content.withLock { table in
+        table.withLock { table in
             defer { table.next += 1 }
             table.orders[table.next] = order
             return table.next
@@ -106,7 +102,7 @@ final class FenceDesk: Sendable {
     }
 
     private func orders(for node: NodeID, upTo incarnation: Incarnation) -> [UInt64] {
-        table.content.withLock { table in
+        table.withLock { table in
             table.orders.filter { $0.value.node == node && $0.value.incarnation <= incarnation }.keys.sorted()
         }
     }

@@ -8,16 +8,11 @@ import Readiness
 import ReplicatedState
 import RequestCore
 import Supervision
-import Synchronization
 
 /// The core thread's side of the probes of virtual IPs: it paces the rounds and exchanges their reports.
 final class ReachabilityService {
-    private final class Results: Sendable {
-        let newest: Mutex<(output: ReachabilityCore.Output, at: Instant)?> = Mutex(nil)
-    }
-
     private let worker: Worker<ProbeWorker.Demand?>
-    private let results: Results = Results()
+    private let results: Locked<(output: ReachabilityCore.Output, at: Instant)?> = Locked(nil)
     private let links: PeerLinks
     private let log: Logger
     /// Nil while a round runs.
@@ -33,7 +28,7 @@ final class ReachabilityService {
             return { demand in
                 guard let demand else { return loop.stop() }
                 let output: ReachabilityCore.Output = probes.advance(demand)
-                results.newest.withLock { $0 = (output, Clock.monotonic()) }
+                results.withLock { $0 = (output, Clock.monotonic()) }
             }
         }
     }
@@ -54,7 +49,7 @@ final class ReachabilityService {
             nextRound = !(wasIdle && names.isEmpty) && worker.post(demand) ? nil : now + ReachabilityCore.interval
             return
         }
-        guard let (output, end) = results.newest.withLock({ $0.take() }) else { return }
+        guard let (output, end) = results.withLock({ $0.take() }) else { return }
         nextRound = end + ReachabilityCore.interval
         for peer in core.reachablePeers(atLevel: ProbeReport.protocolLevel) {
             for report in output.reports { links.send(.network(.probe(report)), to: peer, now: now) }

@@ -8,19 +8,14 @@ import ProxyControl
 import ReplicatedState
 import RequestCore
 import Supervision
-import Synchronization
 
 /// Computes forecasts from a copy of the core, because validating and scheduling would delay heartbeats.
 final class ForecastWorker {
-    /// The requests of peers that are being answered; a peer repeats its request while it waits.
-    private final class Active: Sendable {
-        let requests: Mutex<Set<Random128>> = Mutex([])
-    }
-
     /// The most forecasts that wait for the thread.
     private static let capacity: Int = 16
 
-    private let active: Active = Active()
+    /// The requests of peers that are being answered; a peer repeats its request while it waits.
+    private let active: Locked<Set<Random128>> = Locked([])
     /// Started on first use.
     private lazy var worker: JobWorker? = try? JobWorker(name: "forecast", limit: Self.capacity)
 
@@ -33,9 +28,9 @@ final class ForecastWorker {
         id: Random128? = nil,
         reply: @escaping AdminReply
     ) {
-        if let id, !active.requests.withLock({ $0.insert(id).inserted }) { return }
+        if let id, !active.withLock({ $0.insert(id).inserted }) { return }
         let finish: AdminReply = { [active] response in
-            if let id { active.requests.withLock { _ = $0.remove(id) } }
+            if let id { active.withLock { _ = $0.remove(id) } }
             reply(response)
         }
         let isTaken: Bool = offer {

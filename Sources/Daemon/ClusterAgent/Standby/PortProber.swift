@@ -9,26 +9,21 @@ import Primitives
 import ReplicatedState
 import RequestCore
 import Supervision
-import Synchronization
 
 /// Probes the listeners' ports on the virtual IPs of other nodes, one port in each interval.
 final class PortProber {
-    private final class Results: Sendable {
-        let newest: Mutex<(target: PortReach.Target, isAnswered: Bool)?> = Mutex(nil)
-    }
-
     private static let interval: Duration = .seconds(2)
     private static let timeout: Duration = .seconds(1)
     /// How many nodes probe each address, so that the load does not grow with the cluster.
     private static let probers: Int = 2
 
     private(set) var reach: PortReach = PortReach()
-    private let results: Results = Results()
+    private let results: Locked<(target: PortReach.Target, isAnswered: Bool)?> = Locked(nil)
     private lazy var worker: JobWorker? = try? JobWorker(name: "port-probes", isBackground: true)
     private var nextProbe: Instant = .zero
 
     func advance(_ core: NodeCore, now: Instant) {
-        if let (target, isAnswered) = results.newest.withLock({ $0.take() }) {
+        if let (target, isAnswered) = results.withLock({ $0.take() }) {
             reach.take(isAnswered: isAnswered, by: target)
         }
         guard now >= nextProbe, core.state.protocolLevel >= TakeoverChecks.protocolLevel else { return }
@@ -39,7 +34,7 @@ final class PortProber {
             guard let isAnswered = try? HandshakeProbe.isAnswered(by: target.endpoint, within: Self.timeout) else {
                 return
             }
-            results.newest.withLock { $0 = (target, isAnswered) }
+            results.withLock { $0 = (target, isAnswered) }
         }
     }
 

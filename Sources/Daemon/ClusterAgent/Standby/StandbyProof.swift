@@ -7,14 +7,9 @@ import ProxyControl
 import Readiness
 import ReplicatedState
 import ResourceRunner
-import Synchronization
 
 /// Finds out whether this node could take over what other nodes serve.
 final class StandbyProof {
-    private final class Results: Sendable {
-        let newest: Mutex<(resource: Resource, lack: StartLack?)?> = Mutex(nil)
-    }
-
     /// How long `haven failover check` waits for this node's checks; it shows the earlier results of the rest.
     private static let longestWait: Duration = .seconds(4)
     private static let mostWaiting: Int = 16
@@ -24,7 +19,7 @@ final class StandbyProof {
     let ports: PortProber = PortProber()
     private(set) var files: AwaitedFiles = AwaitedFiles()
     private let checker: StartChecker
-    private let results: Results = Results()
+    private let results: Locked<(resource: Resource, lack: StartLack?)?> = Locked(nil)
     private var schedule: StartCheckSchedule = StartCheckSchedule()
     private var waiting: [(id: Random128?, deadline: Instant, finish: () -> Void)] = []
     /// What `candidates` and `expectations` were derived from.
@@ -53,7 +48,7 @@ final class StandbyProof {
     /// Starts the checks that are due; returns whether a report should follow at once.
     func advance(_ core: NodeCore, now: Instant) -> Bool {
         ports.advance(core, now: now)
-        if let (resource, lack) = results.newest.withLock({ $0.take() }) {
+        if let (resource, lack) = results.withLock({ $0.take() }) {
             let isRetried: Bool = lack.map { $0.isCertain(awaiting: awaited(by: resource.name, core)) } ?? false
             schedule.take(lack, for: resource, isRetried: isRetried, now: now)
             judge(core)
@@ -61,7 +56,7 @@ final class StandbyProof {
         if now >= nextFollow || schedule.isDue(now: now) || !waiting.isEmpty { follow(core, now: now) }
         if let resource: Resource = schedule.next(now: now) {
             // Only one check is under way, so there is room.
-            _ = checker.check(resource) { [results] lack in results.newest.withLock { $0 = (resource, lack) } }
+            _ = checker.check(resource) { [results] lack in results.withLock { $0 = (resource, lack) } }
         }
         return waiting.contains { schedule.isIdle(now: now) || now >= $0.deadline }
     }

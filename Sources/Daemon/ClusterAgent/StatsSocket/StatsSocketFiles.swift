@@ -8,7 +8,6 @@ import LinuxIO
 import Logging
 import Primitives
 import Supervision
-import Synchronization
 
 /// The listening sockets of the stats socket and their files.
 ///
@@ -24,13 +23,12 @@ final class StatsSocketFiles {
     private let paths: AgentPaths
     private let loop: EventLoop
     private let log: Logger
-    private let faults: StatsSocketFaults
+    private let faults: Locked<[String]>
     private let accept: (Int32) -> Bool
     private var listening: [String: Listening] = [:]
     private var nextCheck: EventLoop.Token?
 
-    init(paths: AgentPaths, loop: EventLoop, log: Logger, faults: StatsSocketFaults, accept: @escaping (Int32) -> Bool)
-    {
+    init(paths: AgentPaths, loop: EventLoop, log: Logger, faults: Locked<[String]>, accept: @escaping (Int32) -> Bool) {
         (self.paths, self.loop, self.log, self.faults, self.accept) = (paths, loop, log, faults, accept)
     }
 
@@ -46,7 +44,7 @@ final class StatsSocketFiles {
         let current: [String] = wanted.compactMap { path in
             open(path).map { "the stats socket is not served at \(path): \($0)" }
         }
-        let known: [String] = faults.texts.withLock { texts in
+        let known: [String] = faults.withLock { texts in
             defer { texts = current }
             return texts
         }

@@ -3,7 +3,6 @@ import ClusterSetup
 import LinuxIO
 import Logging
 import Supervision
-import Synchronization
 
 /// The HAProxy-compatible stats socket, as the core thread sees it.
 ///
@@ -15,7 +14,8 @@ final class StatsSocketServer {
     }
 
     private let worker: Worker<Message>
-    private let faults: StatsSocketFaults = StatsSocketFaults()
+    /// What the socket's thread reports to `haven status`.
+    private let faults: Locked<[String]> = Locked([])
     private var extraPaths: [String] = []
 
     init(paths: AgentPaths, inbox: Mailbox<AgentNews>, log: Logger) throws(SystemError) {
@@ -42,7 +42,7 @@ final class StatsSocketServer {
     }
 
     /// The paths that are not served, each with the reason.
-    var warnings: [String] { faults.texts.withLock { $0 } }
+    var warnings: [String] { faults.withLock { $0 } }
 
     /// Follows the property `stats-socket`.
     func follow(extraPaths paths: [String]) {
@@ -51,11 +51,6 @@ final class StatsSocketServer {
 
     /// Replies with this node's sessions, unless the thread is overloaded; the peer then asks again.
     func countSessions(reply: @escaping AdminReply) { _ = worker.post(.countSessions(reply)) }
-}
-
-/// What the socket's thread reports to `haven status`.
-final class StatsSocketFaults: Sendable {
-    let texts: Mutex<[String]> = Mutex([])
 }
 
 /// Every bound of the stats socket.

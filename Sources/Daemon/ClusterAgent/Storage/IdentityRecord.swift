@@ -4,17 +4,12 @@ import LinuxIO
 import Logging
 import Primitives
 import Supervision
-import Synchronization
 
 /// Keeps the list of nodes in the identity file current, for commands that run while no agent does, and for the next
 /// start: before the log is heard again, an agent knows its peers from it.
 final class IdentityRecord {
-    private final class Unwritten: Sendable {
-        let identity: Mutex<Identity?> = Mutex(nil)
-    }
-
     private var identity: Identity
-    private let unwritten: Unwritten = Unwritten()
+    private let unwritten: Locked<Identity?> = Locked(nil)
     private let path: String
     private let log: Logger
     /// Files are written in order, and never on the core thread.
@@ -45,10 +40,10 @@ final class IdentityRecord {
     }
 
     private func write() {
-        unwritten.identity.withLock { [identity] in $0 = identity }
+        unwritten.withLock { [identity] in $0 = identity }
         // If a job waits already, it writes this version.
         _ = writer.offer { [unwritten, path, log] in
-            guard let newest: Identity = unwritten.identity.withLock({ $0.take() }) else { return }
+            guard let newest: Identity = unwritten.withLock({ $0.take() }) else { return }
             do {
                 try DurableFile.replace(path, content: try newest.encoded(), mode: 0o600)
             } catch { log.error("cannot update \(path): \(error)") }
