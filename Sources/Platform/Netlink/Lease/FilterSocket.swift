@@ -1,5 +1,6 @@
 internal import CLinux
 internal import LinuxIO
+internal import Primitives
 
 /// A socket to nf_tables, in the network namespace of the thread that opened it.
 ///
@@ -65,6 +66,18 @@ struct FilterSocket: ~Copyable, Sendable {
         }
         if let refusal { throw SystemError(call: "nf_tables", subject: subject, code: refusal) }
         guard isTaken else { throw SystemError(call: "nf_tables", subject: subject, code: EPROTO) }
+    }
+
+    /// The number that every transaction in this network namespace increments.
+    mutating func generation() throws(SystemError) -> UInt64? { try read(.generation).first?[1]?.number }
+
+    /// The elements of a set that have not expired; none if the set is missing.
+    mutating func elements(of set: LeaseTables.Set) throws(SystemError) -> [FilterElement] {
+        try read(.elements(set)).flatMap(FilterElement.list)
+    }
+
+    mutating func addresses(in set: LeaseTables.Set) throws(SystemError) -> Set<IPAddress> {
+        Set(try elements(of: set).compactMap { IPAddress(bytes: $0.key) })
     }
 
     /// Reads from the ruleset, which neither changes its generation nor waits for a transaction.

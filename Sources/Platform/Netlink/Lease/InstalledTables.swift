@@ -51,7 +51,7 @@ struct InstalledTables: ~Copyable, Sendable {
 
     /// The elements of a set that have not expired; none if the set is missing.
     mutating func elements(of set: LeaseTables.Set) throws(SystemError) -> [FilterElement] {
-        try socket.read(.elements(set)).flatMap(FilterElement.list)
+        try socket.elements(of: set)
     }
 
     /// Repairs the tables and writes the address sets; commits nothing if neither is needed.
@@ -114,7 +114,7 @@ struct InstalledTables: ~Copyable, Sendable {
     private mutating func isIntact() throws(SystemError) -> Bool {
         guard let fingerprint else { return false }
         // Read first: a transaction during the check then causes another check.
-        let generation: UInt64? = try socket.read(.generation).first?[1]?.number
+        let generation: UInt64? = try socket.generation()
         if generation != nil, generation == checkedGeneration { return true }
         let (tables, rules): ([FilterReply?], [FilterReply?]) = try list()
         guard tables + rules == fingerprint else { return false }

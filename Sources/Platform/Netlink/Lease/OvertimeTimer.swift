@@ -14,22 +14,20 @@ public struct OvertimeTimer: ~Copyable, Sendable {
     }
 
     /// Whether the timer has not ended.
-    public mutating func isRunning() throws(SystemError) -> Bool { try !keys(of: LeaseTables.overtime(.inet)).isEmpty }
+    public mutating func isRunning() throws(SystemError) -> Bool {
+        try !filter.elements(of: LeaseTables.overtime(.inet)).isEmpty
+    }
 
     /// The addresses that answer by the timer; none if it has ended.
     public mutating func addresses() throws(SystemError) -> Set<IPAddress> {
         guard try isRunning() else { return [] }
-        let all: [[UInt8]] = try keys(of: LeaseTables.ipv4.extended) + keys(of: LeaseTables.ipv6.extended)
-        return Set(all.compactMap { IPAddress(bytes: $0) })
+        let ipv4: Set<IPAddress> = try filter.addresses(in: LeaseTables.ipv4.extended)
+        return try ipv4.union(filter.addresses(in: LeaseTables.ipv6.extended))
     }
 
     /// Restarts the timer, unless it has ended.
     public func prolong() throws(SystemError) {
         let token: [UInt8] = RenewalPacket.guardToken
         try socket.send(RenewalPacket(token: token, ticket: token, kind: .renewal(.zero)))
-    }
-
-    private mutating func keys(of set: LeaseTables.Set) throws(SystemError) -> [[UInt8]] {
-        try filter.read(.elements(set)).flatMap(FilterElement.list).map(\.key)
     }
 }

@@ -25,16 +25,12 @@ public struct SilencedAddresses: ~Copyable, Sendable {
     /// none if the tables are missing or incomplete.
     public mutating func read() throws(SystemError) -> Set<IPAddress> {
         for _ in 0..<Self.attempts {
-            guard let before = try generation() else { return [] }
+            guard let before = try socket.generation() else { return [] }
             if let cache, cache.generation == before { return cache.addresses }
             let addresses: Set<IPAddress> = try list()
-            if try generation() == before { cache = (before, addresses) }
+            if try socket.generation() == before { cache = (before, addresses) }
         }
         return []
-    }
-
-    private mutating func generation() throws(SystemError) -> UInt64? {
-        try socket.read(.generation).first?[1]?.number
     }
 
     private mutating func list() throws(SystemError) -> Set<IPAddress> {
@@ -49,18 +45,10 @@ public struct SilencedAddresses: ~Copyable, Sendable {
     }
 
     private mutating func silent(in sets: LeaseTables.AddressSets) throws(SystemError) -> Set<IPAddress> {
-        let virtual: Set<IPAddress> = try addresses(in: sets.virtual)
-        let isLeased: Bool = try !elements(of: LeaseTables.lease(sets.held.table)).isEmpty
+        let virtual: Set<IPAddress> = try socket.addresses(in: sets.virtual)
+        let isLeased: Bool = try !socket.elements(of: LeaseTables.lease(sets.held.table)).isEmpty
         guard isLeased else { return virtual }
-        let exempt: Set<IPAddress> = try addresses(in: sets.extended).union(addresses(in: sets.untimed))
-        return try virtual.subtracting(addresses(in: sets.held).subtracting(exempt))
-    }
-
-    private mutating func addresses(in set: LeaseTables.Set) throws(SystemError) -> Set<IPAddress> {
-        Set(try elements(of: set).compactMap { IPAddress(bytes: $0.key) })
-    }
-
-    private mutating func elements(of set: LeaseTables.Set) throws(SystemError) -> [FilterElement] {
-        try socket.read(.elements(set)).flatMap(FilterElement.list)
+        let exempt: Set<IPAddress> = try socket.addresses(in: sets.extended).union(socket.addresses(in: sets.untimed))
+        return try virtual.subtracting(socket.addresses(in: sets.held).subtracting(exempt))
     }
 }
