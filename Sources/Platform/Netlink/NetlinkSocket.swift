@@ -17,9 +17,9 @@ struct NetlinkSocket: ~Copyable, Sendable {
     /// Opens a socket of a `NETLINK_…` family in the calling thread's network namespace.
     init(_ family: Int32) throws(SystemError) { descriptor = try Self.open(family, groups: 0) }
 
-    static func open(_ family: Int32, groups: UInt32) throws(SystemError) -> Descriptor {
+    static func open(_ family: Int32, groups: UInt32, subject: String = "netlink") throws(SystemError) -> Descriptor {
         let number: Int32 = Int32(
-            try SystemError.check("socket", "netlink") {
+            try SystemError.check("socket", subject) {
                 haven_socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue), family)
             }
         )
@@ -27,7 +27,7 @@ struct NetlinkSocket: ~Copyable, Sendable {
         var address: sockaddr_nl = sockaddr_nl()
         address.nl_family = sa_family_t(AF_NETLINK)
         address.nl_groups = groups
-        try SystemError.check("bind", "netlink") {
+        try SystemError.check("bind", subject) {
             haven_bind(number, &address, socklen_t(MemoryLayout<sockaddr_nl>.size))
         }
         return descriptor

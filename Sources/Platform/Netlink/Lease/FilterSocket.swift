@@ -19,17 +19,8 @@ struct FilterSocket: ~Copyable, Sendable {
     private static let shortAcknowledgements: Int32 = 10
 
     init() throws(SystemError) {
-        let number = Int32(
-            try SystemError.check("socket", "nf_tables") {
-                haven_socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue), NETLINK_NETFILTER)
-            }
-        )
-        let opened = Descriptor(owning: number)
-        var address = sockaddr_nl()
-        address.nl_family = sa_family_t(AF_NETLINK)
-        try SystemError.check("bind", "nf_tables") {
-            haven_bind(number, &address, socklen_t(MemoryLayout<sockaddr_nl>.size))
-        }
+        let opened: Descriptor = try NetlinkSocket.open(NETLINK_NETFILTER, groups: 0, subject: "nf_tables")
+        let number: Int32 = opened.number
         try SystemError.check("setsockopt", "nf_tables") {
             haven_setsockopt_int(number, Self.netlinkOptions, Self.shortAcknowledgements, 1)
         }
