@@ -7,14 +7,9 @@ struct Announcer: ~Copyable, Sendable {
 
     /// Opens the socket in the calling thread's network namespace; needs CAP_NET_RAW.
     init() throws(SystemError) {
-        descriptor = Descriptor(
-            owning: Int32(
-                try SystemError.check("socket", "packet") {
-                    // Protocol 0: nothing is delivered to it.
-                    haven_socket(AF_PACKET, Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue), 0)
-                }
-            )
-        )
+        let type: Int32 = Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue)
+        // Protocol 0: nothing is delivered to it.
+        descriptor = try Descriptor.socket(AF_PACKET, type, 0, subject: "packet")
     }
 
     func send(_ frame: Announcement.Frame, on link: Link) throws(SystemError) {

@@ -18,12 +18,9 @@ struct NetlinkSocket: ~Copyable, Sendable {
     init(_ family: Int32) throws(SystemError) { descriptor = try Self.open(family, groups: 0) }
 
     static func open(_ family: Int32, groups: UInt32, subject: String = "netlink") throws(SystemError) -> Descriptor {
-        let number: Int32 = Int32(
-            try SystemError.check("socket", subject) {
-                haven_socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue), family)
-            }
-        )
-        let descriptor: Descriptor = Descriptor(owning: number)
+        let type: Int32 = Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue)
+        let descriptor: Descriptor = try Descriptor.socket(AF_NETLINK, type, family, subject: subject)
+        let number: Int32 = descriptor.number
         var address: sockaddr_nl = sockaddr_nl()
         address.nl_family = sa_family_t(AF_NETLINK)
         address.nl_groups = groups

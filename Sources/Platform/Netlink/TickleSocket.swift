@@ -26,10 +26,8 @@ public struct TickleSocket: ~Copyable, Sendable {
     private static func socket(_ address: IPAddress, _ link: UInt32) throws(SystemError) -> Descriptor {
         let source: SocketAddress = SocketAddress(address, port: 0, scope: link)
         let type: Int32 = Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue)
-        let number: Int32 = Int32(
-            try SystemError.check("socket", "raw") { haven_socket(source.family, type, Int32(IPPROTO_RAW)) }
-        )
-        let descriptor: Descriptor = Descriptor(owning: number)
+        let descriptor: Descriptor = try Descriptor.socket(source.family, type, Int32(IPPROTO_RAW), subject: "raw")
+        let number: Int32 = descriptor.number
         // Binding lets routing rules for the source address apply.
         try SystemError.check("bind", "\(address)") { source.withRaw { haven_bind(number, $0, $1) } }
         _ = haven_setsockopt_int(number, SOL_SOCKET, SO_SNDBUFFORCE, bufferSize)

@@ -82,11 +82,9 @@ struct RenewalSocket: ~Copyable, Sendable {
 
     /// Opens the socket in the calling thread's network namespace; needs CAP_NET_RAW.
     init() throws(SystemError) {
-        let number: Int = try SystemError.check("socket", "packet") {
-            // Protocol 0: it receives nothing.
-            haven_socket(AF_PACKET, Int32(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue), 0)
-        }
-        descriptor = Descriptor(owning: Int32(number))
+        let type: Int32 = Int32(SOCK_DGRAM.rawValue | SOCK_NONBLOCK.rawValue)
+        // Protocol 0: it receives nothing.
+        descriptor = try Descriptor.socket(AF_PACKET, type, 0, subject: "packet")
     }
 
     /// Sends the packet to both tables; it may be lost or delayed like any other.

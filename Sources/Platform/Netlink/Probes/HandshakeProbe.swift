@@ -32,9 +32,7 @@ public enum HandshakeProbe {
     }
 
     private static func socket(_ family: Int32, _ type: Int32) throws(SystemError) -> Descriptor {
-        Descriptor(
-            owning: Int32(try SystemError.check("socket", "TCP") { haven_socket(family, type, Int32(IPPROTO_TCP)) })
-        )
+        try Descriptor.socket(family, type, Int32(IPPROTO_TCP), subject: "TCP")
     }
 
     private static func segment(from source: Endpoint, to target: Endpoint) -> [UInt8] {

@@ -23,11 +23,10 @@ final class ProbeSocket: Sendable {
     /// Opens a socket that receives nothing until it is bound; needs CAP_NET_RAW.
     init(_ etherType: EtherType) throws(SystemError) {
         let type: Int32 = Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue)
-        let number: Int32 = Int32(try SystemError.check("socket", "packet") { haven_socket(AF_PACKET, type, 0) })
-        descriptor = Descriptor(owning: number)
+        descriptor = try Descriptor.socket(AF_PACKET, type, 0, subject: "packet")
         self.etherType = etherType
-        _ = haven_setsockopt_int(number, SOL_SOCKET, SO_RCVBUFFORCE, Self.bufferSize)
-        try Self.attach(Self.filter(etherType), to: number)
+        _ = haven_setsockopt_int(descriptor.number, SOL_SOCKET, SO_RCVBUFFORCE, Self.bufferSize)
+        try Self.attach(Self.filter(etherType), to: descriptor.number)
     }
 
     /// Does nothing if the socket is still bound to the link.
