@@ -64,13 +64,7 @@ struct RenewalPacket {
         case .inet:
             var header: [UInt8] = Array([[0x45, 0, 0, 20], time, [0, 0, 1, Self.ipProtocol, 0, 0]].joined())
             header += token + ticket
-            var sum: Int = 0
-            for index in stride(from: 0, to: header.count, by: 2) {
-                sum += Int(header[index]) << 8 | Int(header[index + 1])
-            }
-            while sum > 0xffff { sum = sum & 0xffff + sum >> 16 }
-            header[10] = UInt8(~sum >> 8 & 0xff)
-            header[11] = UInt8(~sum & 0xff)
+            header.replaceSubrange(10..<12, with: InternetChecksum.of(header).bigEndian.nativeBytes)
             return header
         }
     }
