@@ -46,14 +46,18 @@ public enum Announcement {
         var message: [UInt8] = [136, 0, 0, 0, 0x20, 0, 0, 0]
         message += address.bytes
         message += [2, 1] + hardwareAddress
-        let sum = InternetChecksum.of(message, protocol: 58, from: address.bytes, to: allNodes)
-        message[2] = UInt8(sum >> 8)
-        message[3] = UInt8(sum & 0xFF)
-        var bytes: [UInt8] = [0x33, 0x33, 0, 0, 0, 1] + hardwareAddress + [0x86, 0xDD]
-        // Version 6; payload length; ICMPv6; hop limit 255, without which receivers drop it.
-        bytes += [0x60, 0, 0, 0, 0, UInt8(message.count), 58, 255]
-        bytes += address.bytes + allNodes + message
-        return padded(bytes)
+        // Receivers drop it unless the hop limit is 255.
+        let packet: [UInt8] = icmpv6(message, from: address, to: allNodes, hops: 255)
+        return padded([0x33, 0x33, 0, 0, 0, 1] + hardwareAddress + packet)
+    }
+
+    /// The EtherType and the IPv6 packet of an ICMPv6 message.
+    static func icmpv6(_ body: [UInt8], from source: IPAddress, to destination: [UInt8], hops: UInt8) -> [UInt8] {
+        var message: [UInt8] = body
+        let sum: UInt16 = InternetChecksum.of(message, protocol: 58, from: source.bytes, to: destination)
+        message.replaceSubrange(2..<4, with: sum.bigEndian.nativeBytes)
+        let header: [UInt8] = [0x86, 0xDD, 0x60, 0, 0, 0, 0, UInt8(message.count), 58, hops]
+        return Array([header, source.bytes, destination, message].joined())
     }
 
     static func padded(_ bytes: [UInt8]) -> Frame {

@@ -21,7 +21,7 @@ extension Probe {
         var message: [UInt8] = [address.family == .v4 ? 8 : 128, 0, 0, 0]
         message += Self.echoTag + host
         if address.family == .v6 {
-            return Self.join([host, own, Self.icmpv6(message, from: source.bytes, to: address.bytes, hops: 1)])
+            return Self.join([host, own, Announcement.icmpv6(message, from: source, to: address.bytes, hops: 1)])
         }
         // So does the identification, because an ICMP error need not quote the payload.
         var header: [UInt8] = [0x45, 0, 0, UInt8(20 + message.count), host[4], host[5], 0x40, 0, 1, 1, 0, 0]
@@ -38,17 +38,8 @@ extension Probe {
             destination.replaceSubrange(0..<13, with: [0xFF, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xFF])
             receiver = [0x33, 0x33] + destination.suffix(4)
         }
-        let packet: [UInt8] = Self.icmpv6(Array(parts.joined()), from: source.bytes, to: destination, hops: 255)
+        let packet: [UInt8] = Announcement.icmpv6(Array(parts.joined()), from: source, to: destination, hops: 255)
         return Self.join([receiver, own, packet])
-    }
-
-    /// The EtherType and the packet.
-    private static func icmpv6(_ body: [UInt8], from source: [UInt8], to destination: [UInt8], hops: UInt8) -> [UInt8] {
-        var message: [UInt8] = body
-        let sum: UInt16 = InternetChecksum.of(message, protocol: 58, from: source, to: destination)
-        message.replaceSubrange(2..<4, with: sum.bigEndian.nativeBytes)
-        let header: [UInt8] = [0x86, 0xDD, 0x60, 0, 0, 0, 0, UInt8(message.count), 58, hops]
-        return Array([header, source, destination, message].joined())
     }
 
     private static func join(_ parts: [[UInt8]]) -> Announcement.Frame { Announcement.padded(Array(parts.joined())) }
