@@ -54,7 +54,8 @@ public struct Link: Hashable, Sendable {
             flags: UInt16(NLM_F_REQUEST | NLM_F_DUMP),
             sequence: sequence
         )
-        message.appendInterfaceHeader()
+        // An `ifinfomsg` of zeros: any family, any interface.
+        message.append([UInt8](repeating: 0, count: 16))
         return message
     }
 
@@ -112,16 +113,5 @@ extension [Link] {
             link.port = ports[link.index] ?? link.index
             return link
         }
-    }
-}
-
-extension NetlinkMessage {
-    /// An `ifinfomsg` of zeros: any family, any interface.
-    fileprivate mutating func appendInterfaceHeader() {
-        append(UInt16(0))
-        append(UInt16(0))
-        append(UInt32(0))
-        append(UInt32(0))
-        append(UInt32(0))
     }
 }

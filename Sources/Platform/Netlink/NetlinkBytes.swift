@@ -15,13 +15,9 @@ struct NetlinkMessage {
         append(sequence)
         // The kernel fills in the sender's port.
         append(UInt32(0))
-        setLength()
     }
 
-    mutating func append<Integer: FixedWidthInteger>(_ value: Integer) {
-        withUnsafeBytes(of: value) { bytes.append(contentsOf: $0) }
-        if bytes.count >= Self.headerSize { setLength() }
-    }
+    mutating func append<Integer: FixedWidthInteger>(_ value: Integer) { append(value.nativeBytes) }
 
     /// Appends attributes that were put together elsewhere.
     mutating func append(_ attributes: [UInt8]) {

@@ -10,23 +10,20 @@ struct FilterAttributes {
 
     init(_ fill: (inout FilterAttributes) -> Void) { fill(&self) }
 
-    mutating func data(_ type: UInt16, _ value: [UInt8]) { append(type, value) }
-
     /// A text as C has it, with its zero.
-    mutating func text(_ type: UInt16, _ value: String) { append(type, Array(value.utf8) + [0]) }
+    mutating func text(_ type: UInt16, _ value: String) { data(type, Array(value.utf8) + [0]) }
 
     mutating func number<Integer: FixedWidthInteger>(_ type: UInt16, _ value: Integer) {
-        append(type, withUnsafeBytes(of: value.bigEndian) { Array($0) })
+        data(type, withUnsafeBytes(of: value.bigEndian) { Array($0) })
     }
 
     mutating func nested(_ type: UInt16, _ fill: (inout FilterAttributes) -> Void) {
-        append(type | Self.nestedFlag, FilterAttributes(fill).bytes)
+        data(type | Self.nestedFlag, FilterAttributes(fill).bytes)
     }
 
     /// An attribute of more than 65,535 bytes cannot be told; callers keep their lists short.
-    private mutating func append(_ type: UInt16, _ value: [UInt8]) {
-        withUnsafeBytes(of: UInt16(4 + value.count)) { bytes.append(contentsOf: $0) }
-        withUnsafeBytes(of: type) { bytes.append(contentsOf: $0) }
+    mutating func data(_ type: UInt16, _ value: [UInt8]) {
+        bytes += UInt16(4 + value.count).nativeBytes + type.nativeBytes
         bytes += value
         while !bytes.count.isMultiple(of: 4) { bytes.append(0) }
     }
