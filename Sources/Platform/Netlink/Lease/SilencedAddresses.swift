@@ -28,7 +28,9 @@ public struct SilencedAddresses: ~Copyable, Sendable {
             guard let before = try socket.generation() else { return [] }
             if let cache, cache.generation == before { return cache.addresses }
             let addresses: Set<IPAddress> = try list()
-            if try socket.generation() == before { cache = (before, addresses) }
+            guard try socket.generation() == before else { continue }
+            cache = (before, addresses)
+            return addresses
         }
         return []
     }
