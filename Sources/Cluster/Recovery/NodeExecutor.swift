@@ -20,8 +20,6 @@ public struct NodeExecutor: Sendable {
     public internal(set) var nextDeadline: Instant?
     /// The virtual IPs that shall start or resume here once probes show no other holder.
     public internal(set) var awaitedAddresses: Set<ResourceName> = []
-    /// How many sheets were refused, for the operator.
-    public var refusedSheets: Int { sheets.refused }
 
     /// Mistakes for the simulation to find.
     package var faults = RecoveryFaults()

@@ -24,7 +24,6 @@ struct SheetGate: Sendable {
     private(set) var held: OrderSheet?
     /// The configuration version of the first sheet for this session.
     private(set) var firstVersion: ConfigurationVersion?
-    private(set) var refused: Int = 0
     private let session: SessionID
     /// The newest sheet that came while there was no lease: not followed, but nothing older will be.
     private var seen: SheetNumber?
@@ -44,10 +43,7 @@ struct SheetGate: Sendable {
         defer { assert(answered ?? newest == newest, "reports answer another sheet than the newest") }
         guard new.session == session, new.number >= newest || faults.ignoreEpoch,
             new.run.count <= RecoveryLimits.mostResources
-        else {
-            refused += 1
-            return .invalid
-        }
+        else { return .invalid }
         firstVersion = firstVersion ?? new.version
         guard let leaseTerm else {
             // Nothing is started without a lease, but nothing older is obeyed from now on either: the leader can count
@@ -59,10 +55,7 @@ struct SheetGate: Sendable {
             if held.map({ $0.number < new.number }) ?? true { held = new }
             return .unchanged
         }
-        guard leaseTerm == new.term && new.answers >= tenure || faults.ignoreEpoch else {
-            refused += 1
-            return .unchanged
-        }
+        guard leaseTerm == new.term && new.answers >= tenure || faults.ignoreEpoch else { return .unchanged }
         held = nil
         if current?.number == new.number { return .unchanged }
         (newest, current) = (new.number, new)

@@ -55,7 +55,7 @@ struct ExecutorOrderTests {
         script.order([:], 9, session: Random128(high: 9, low: 9))
         script.order([:], 0)
         #expect(script.pending.isEmpty)
-        #expect(script.executor.refusedSheets == 2)
+        #expect(script.states == ["app@5 running"])
         script.lease(for: 10_000, term: 3)
         script.order([:], 7, term: 2)
         #expect(script.pending.isEmpty)
@@ -110,7 +110,7 @@ struct ExecutorOrderTests {
         script.lease(for: 10_000, term: 2)
         script.order(["app": 5], 1, term: 1)
         #expect(script.pending.isEmpty)
-        #expect(script.executor.refusedSheets == 1)
+        #expect(script.states == ["app@0 stopped"])
     }
 
     @Test
