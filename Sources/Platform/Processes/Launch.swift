@@ -1,5 +1,5 @@
 internal import CLinux
-public import LinuxIO
+internal import LinuxIO
 
 /// The moment of starting: opens what the child gets, starts it, and keeps this side of the pipes.
 struct Launch {
@@ -147,25 +147,8 @@ extension Invocation.Output {
     }
 }
 
-extension Invocation {
-    /// Becomes the program: same process, same standard descriptors, signals as they are; returns only by throwing.
-    ///
-    /// Of the description only the program, its words, environment, directory and cgroup count.
-    public func replaceThisProcess() throws(SystemError) -> Never {
-        try? cgroup?.enter()
-        if let directory {
-            try SystemError.check("chdir", directory) { chdir(directory) == 0 ? 0 : -Int(haven_errno()) }
-        }
-        let variables = environment?.map { "\($0.key)=\($0.value)" }.sorted()
-        let result = withCStrings([executable] + arguments) { words in
-            withCStrings(variables ?? []) { haven_execute(executable, words, variables == nil ? nil : $0) }
-        }
-        throw SystemError(call: "start", subject: executable, code: Int32(-result))
-    }
-}
-
 /// Calls `body` with a null-terminated array of C strings that live as long as the call.
-private func withCStrings<Result>(
+package func withCStrings<Result>(
     _ texts: [String],
     _ body: (UnsafePointer<UnsafeMutablePointer<CChar>?>?) -> Result
 ) -> Result {

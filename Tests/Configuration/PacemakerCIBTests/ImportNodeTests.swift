@@ -23,7 +23,8 @@ struct ImportNodeTests {
             ImportText.corosync.replacing("name: n", with: "name: host-n"),
         ] {
             let cluster = try ImportText.imported(Self.nodes, text)
-            #expect(cluster.configuration.name == "shop" && cluster.hasAddresses)
+            #expect(cluster.configuration.name == "shop")
+            #expect(cluster.configuration.nodes.allSatisfy { !$0.addresses.isEmpty })
             #expect(cluster.configuration.nodes.map(\.name) == ["n1", "n2"])
             #expect(cluster.configuration.nodes.map(\.id) == [NodeID(1), NodeID(2)])
             #expect(cluster.configuration.nodes.map(\.standby) == [false, true])
@@ -43,7 +44,7 @@ struct ImportNodeTests {
         let hostNames = ImportText.corosync.replacing("10.0.0.", with: "n").replacing("10.1.0.", with: "m")
         for text in [nil, hostNames] {
             let cluster = try ImportText.imported(Self.nodes, text)
-            #expect(!cluster.hasAddresses)
+            #expect(cluster.configuration.nodes.contains { $0.addresses.isEmpty })
             #expect(cluster.lost.contains { $0.remedy == "run haven node standby n2 after the cluster is set up" })
             #expect(cluster.lost.contains { $0.remedy.contains("haven node attribute n2 rack=1") })
             #expect(!cluster.findings.contains { $0.kind == .fault })

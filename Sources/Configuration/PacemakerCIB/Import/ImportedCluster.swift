@@ -62,9 +62,6 @@ public struct ImportedCluster: Sendable {
         findings = Self.sorted(reader.findings.list + file.findings.list)
     }
 
-    /// Whether every node has an address: without, a cluster file cannot name them.
-    public var hasAddresses: Bool { configuration.nodes.allSatisfy { !$0.addresses.isEmpty } }
-
     /// What a document is, going by what is in it; nil for neither.
     public static func source(of text: String) -> ImportedCluster.Source? {
         let start = text.utf8.first { $0 != 0x20 && !(0x09...0x0D).contains($0) }
