@@ -2,6 +2,7 @@ import ClusterModel
 import NodeCore
 import Primitives
 import Recovery
+import ReplicatedState
 
 /// What runs on machines.
 extension ClusterSimulator {
@@ -75,9 +76,16 @@ extension ClusterSimulator {
     mutating func guardProcesses(_ index: Int) {
         guardAddresses(index)
         guard !observer.isFencing, !hosts[index].sparesProcesses(at: now) else { return }
+        let known: ClusterConfiguration = (hosts[index].agent?.core.state ?? state).configuration
+        let requirements: [ResourceName: Requirement] = known.requirements()
+        func isSpared(_ name: ResourceName) -> Bool {
+            requirements[known.resource(named: name)?.instance ?? name] == .nothing
+        }
         // With what is being started.
-        for (id, operation) in hosts[index].operations where operation.kind == .start { hosts[index].killed.insert(id) }
-        for name in hosts[index].active.keys.sorted() where !observer.isAddress(name) {
+        for (id, operation) in hosts[index].operations where operation.kind == .start {
+            if !isSpared(operation.resource.name) { hosts[index].killed.insert(id) }
+        }
+        for name in hosts[index].active.keys.sorted() where !observer.isAddress(name) && !isSpared(name) {
             note(index, "the guard has killed \(name)")
             hosts[index].deaths.insert(name)
             hosts[index].active[name] = nil
