@@ -210,12 +210,7 @@ public struct NodeCore: Sendable {
             updateCircumstances(now: now, into: &effects)
         case .clusterLevel(let cluster):
             levelGate.peerReported(clusterLevel: cluster, hasLeader: consensus.leader != nil, into: &effects)
-        case .persisted(let receipt):
-            let former = disk.fault
-            disk.written(through: receipt.id, now: now)
-            handover.written()
-            step(.persisted(receipt), now: now, into: &effects)
-            diskChanged(from: former, now: now, into: &effects)
+        case .persisted(let receipt): take(receipt, now: now, into: &effects)
         case .snapshot(let index, let data): step(.snapshot(upTo: index, data: data), now: now, into: &effects)
         case .writeFailed(let reason):
             let former = disk.fault
@@ -265,6 +260,14 @@ public struct NodeCore: Sendable {
         case .continueAlone: if isLastOfPair { step(.continueAlone, now: now, into: &effects) }
         case .leave: beginLeaving(now: now, into: &effects)
         }
+    }
+
+    private mutating func take(_ receipt: PersistReceipt, now: Instant, into effects: inout [NodeEffect]) {
+        let former = disk.fault
+        disk.written(through: receipt.id, now: now)
+        handover.written()
+        step(.persisted(receipt), now: now, into: &effects)
+        diskChanged(from: former, now: now, into: &effects)
     }
 
     /// What any input may have made due.

@@ -110,7 +110,8 @@ struct ExecutorOrderTests {
         script.lease(for: 10_000, term: 2)
         script.order(["app": 5], 1, term: 1)
         #expect(script.pending.isEmpty)
-        #expect(script.states == ["app@0 stopped"])
+        script.order(["app": 5], 1, term: 2)
+        #expect(script.pending == ["start app"])
     }
 
     @Test

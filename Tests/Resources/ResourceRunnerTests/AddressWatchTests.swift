@@ -210,28 +210,63 @@ struct AddressWatchTests {
     @Test(arguments: [
         ("10.9.9.100", "arp saddr ip 0.0.0.0 drop; ip protocol icmp drop"),
         ("10.9.9.100", "arp saddr ip 10.9.9.1 drop; ip protocol icmp drop"),
-        ("10.9.9.100", "arp operation request drop"), ("2001:db8::100", "icmpv6 type echo-request drop"),
-        ("2001:db8::100", "icmpv6 type nd-neighbor-solicit drop"),
+        ("2001:db8::100", "icmpv6 type echo-request drop"),
     ])
-    func `Each kind of probe finds another owner by itself`(text: String, rules: String) async throws {
+    func `Each kind of request finds another owner by itself`(text: String, rules: String) async throws {
+        let other = try await secondOwner(of: text)
+        try await filter(rules, on: other)
+        let vip = try configure(text)
+        #expect(try await stand.run(.start, vip) == .succeeded)
+        #expect(try await probes(vip, show: true))
+        try await other.ip("addr flush dev v1 scope global")
+        #expect(try await probes(vip, show: false))
+    }
+
+    @Test(
+        arguments: [
+            ("10.9.9.100", "arp operation request drop"), ("2001:db8::100", "icmpv6 type nd-neighbor-solicit drop"),
+        ],
+        [true, false]
+    )
+    func `Echo alone shows an owner, unless the host has always hidden the address`(
+        port: (address: String, rules: String),
+        isHidden: Bool
+    ) async throws {
+        let other = try await secondOwner(of: port.address)
+        if isHidden { try await filter(port.rules, on: other) }
+        let vip = try configure(port.address)
+        #expect(try await stand.run(.start, vip) == .succeeded)
+        if !isHidden {
+            try #require(try await probes(vip, show: true))
+            try await filter(port.rules, on: other)
+        }
+        #expect(try await probes(vip, show: !isHidden, times: 10))
+        try await other.ip("addr flush dev v1 scope global")
+        #expect(try await probes(vip, show: false))
+    }
+
+    private func secondOwner(of text: String) async throws -> PrivateNetwork {
         let other = try await otherHost(with: text + (text.contains(":") ? "/64 nodad" : "/24"))
-        let filter = "table netdev port { chain in { type filter hook ingress device v1 priority 0; \(rules); }; }"
-        _ = try await other.output(of: "/usr/sbin/nft", [filter])
         // This kernel ignores ARP requests from an address that it has too, and its own requests may be filtered.
         try await network.ip("link set v0 address 02:00:00:00:00:01")
         try await other.ip("neigh replace 10.9.9.1 lladdr 02:00:00:00:00:01 dev v1")
-        let vip = try configure(text)
-        #expect(try await stand.run(.start, vip) == .succeeded)
-        for isServed in [true, false] {
-            let earlier = stand.history.count
-            let isReported = try await eventually {
-                stand.runner.probeOwners(of: [vip])
-                return stand.history.dropFirst(earlier).contains {
+        return other
+    }
+
+    private func filter(_ rules: String, on host: PrivateNetwork) async throws {
+        let table = "table netdev port { chain in { type filter hook ingress device v1 priority 0; \(rules); }; }"
+        _ = try await host.output(of: "/usr/sbin/nft", [table])
+    }
+
+    /// Whether so many further rounds show that another host serves the address, or that none does.
+    private func probes(_ vip: Resource, show isServed: Bool, times: Int = 1) async throws -> Bool {
+        let earlier = stand.history.count
+        return try await eventually {
+            stand.runner.probeOwners(of: [vip])
+            return times
+                <= stand.history.dropFirst(earlier).count {
                     if case .network(.probed(let round)) = $0 { round.answers == ["vip": isServed] } else { false }
                 }
-            }
-            #expect(isReported)
-            try await other.ip("addr flush dev v1 scope global")
         }
     }
 

@@ -76,12 +76,14 @@ struct ClonedAddressTests {
         #expect(try !site.cluster.run(for: .seconds(20)) { !survivors.allSatisfy(Self.serving($0).contains) })
     }
 
-    @Test
-    func `An isolated node withdraws with its lease, and returns`() throws {
+    @Test(arguments: [nil, Requirement.lease])
+    func `An isolated node withdraws only an address that requires its lease`(requires: Requirement?) throws {
         var site = try Self.site()
+        site.cluster.configure { $0.resources[$0.resources.count - 1].requires = requires }
+        try site.run(5)
         site.isolateHolder()
         try site.run(1)
-        #expect(Self.serving(site.cluster) == site.others)
+        #expect(Self.serving(site.cluster) == (requires == nil ? site.cluster.voters : site.others))
         try site.heal(after: 1)
         try site.run(30)
         #expect(Self.serving(site.cluster) == site.cluster.voters)
