@@ -90,6 +90,10 @@ extension NodeExecutor {
         let name: ResourceName = cell.resource.name
         // What is unmanaged was stopped by its operator.
         if cell.failedProbe.hasExited, isHandsOff(name, cell) { cell.close(.stopped) }
+        // No monitor would notice that an operator has removed or added an address.
+        if cell.isCheckDue, cell.resource.isAddress, isHandsOff(name, cell), cell.isDown || cell.isRunning {
+            (cell.isCheckDue, cell.isProbeDue) = (false, true)
+        }
         if cell.isRefreshed, case .unknown = cell.phase {
             if !isAgentBusy(cell, into: &effects) { check(&cell, .probe, &pass, into: &effects) }
             cell.isRefreshed = cell.operation == nil

@@ -51,7 +51,10 @@ final class AddressWatch {
                 if link.obstacle != nil { operations.noteOutage(of: link.index) }
                 if !link.isUp { noteLostRoutes { $0.link.index == link.index } }
             case .linkGone(let link): operations.noteOutage(of: link.index)
-            case .address: break
+            case .address(let added):
+                for (name, virtual) in configured ?? [:] where virtual.address == added.address {
+                    if operations.held[name] == nil { report(.check(name)) }
+                }
             case .addressGone(let gone): noteLostRoutes { $0.virtual.address == gone.address }
             case .overrun:
                 for index in operations.held.values.map(\.link.index) {

@@ -5,7 +5,7 @@ public import Recovery
 public enum NetworkEvent: Hashable, Sendable {
     /// Why this node cannot hold these virtual IPs at present; replaces the earlier map.
     case obstacles([ResourceName: String])
-    /// A held virtual IP should be monitored now.
+    /// A held virtual IP should be monitored now, or another program has added one.
     case check(ResourceName)
     /// This node's own addresses, sorted.
     case ownAddresses([IPAddress])

@@ -31,7 +31,27 @@ extension IntegrationTests {
             let other = place == "ctl1" ? "ctl2" : "ctl1"
             try dieInMaintenance(cluster, place, other)
             try stayUnmanaged(cluster, place, other)
+            try moveAddressByHand(cluster)
             try loseNode(cluster, place, other)
+        }
+
+        private func moveAddressByHand(_ cluster: TestCluster) throws {
+            let address = "10.99.0.30"
+            try cluster.haven("ctl1", "resource", "create", "VIP", "IPaddr2", "ip=\(address)", "cidr_netmask=24")
+            let from = try #require(
+                try cluster.waitUntil("it runs", on: "ctl1") { $0.place(of: "VIP") != nil }.place(of: "VIP")
+            )
+            let to = from == "ctl1" ? "ctl2" : "ctl1"
+            try cluster.haven(to, "property", "set", "maintenance-mode=true")
+            try cluster.shell(from, "ip address del \(address)/24 dev eth0")
+            try cluster.waitUntil("its loss is shown", on: to) { $0.resource("VIP")?.state == .stopped }
+            try cluster.shell(to, "ip address add \(address)/24 dev eth0")
+            try cluster.waitUntil("it is adopted", on: to) { $0.place(of: "VIP") == to }
+            try cluster.wait("it answers") {
+                try cluster.lab.client.run(["ping", "-c", "1", "-W", "1", address]).isSuccess
+            }
+            try cluster.haven(to, "property", "set", "maintenance-mode=false")
+            try cluster.haven(to, "resource", "delete", "VIP")
         }
 
         private func dieInMaintenance(_ cluster: TestCluster, _ place: String, _ other: String) throws {
