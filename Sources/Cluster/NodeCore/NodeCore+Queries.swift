@@ -70,6 +70,12 @@ extension NodeCore {
     /// What must happen before each virtual IP moves away from a lost node.
     public var addressRules: AddressRules { recovery?.addressRules ?? addresses.rules }
 
+    /// Whether a unit is a virtual IP that this node does not answer for.
+    public func isSilenced(_ unit: ResourceName) -> Bool {
+        let address: IPAddress? = state.configuration.resource(named: unit)?.virtualAddress
+        return address.flatMap { addresses.table.states[$0] }.map { $0 != .foreign && $0.ground == nil } ?? false
+    }
+
     /// Whether the leader still plans as if a disturbed node kept its resources.
     public func isSpared(_ node: NodeID) -> Bool { recovery?.sparedNodes.contains(node) ?? false }
 

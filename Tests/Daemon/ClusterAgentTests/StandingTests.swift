@@ -57,6 +57,56 @@ struct StandingTests {
     }
 
     @Test
+    func `An address that stays on a node without its interface is not started`() throws {
+        var configuration = LoneLeader.configuration
+        configuration.resources = try Array(self.configuration().resources.prefix(1))
+        var leader = try #require(LoneLeader(configuration))
+        func standing() -> ResourceStanding {
+            ResourceStanding(configuration.resources[0], core: leader.core, isQuorate: true)
+        }
+        for _ in 0..<1000 where standing().state != .started { leader.wait() }
+        try #require(standing().state == .started)
+        leader.feed(.obstacles(["VIP1": "there is no interface svc"]))
+        #expect(standing().state == .blocked && standing().reason == "there is no interface svc")
+        leader.feed(.obstacles([:]))
+        #expect(standing().state == .started)
+    }
+
+    @Test
+    func `An address is shown as its node has it`() throws {
+        let configuration = try configuration()
+        var core = try #require(NodeCore.first(of: configuration, now: .zero))
+        var report = NodeReport(
+            node: core.id,
+            incarnation: 1,
+            session: Random128(high: 0, low: 1),
+            sequence: 1,
+            sheetTerm: 1,
+            sheetSequence: 1,
+            probed: true,
+            resources: [
+                ResourceReport(resource: "VIP1", epoch: 1, state: .running),
+                ResourceReport(resource: "VIP2", epoch: 0, state: .stopping),
+            ]
+        )
+        report.resources[1].found = true
+        _ = core.peers.store(report)
+        core.state.assignments["VIP1"] = Assignment(node: core.id, incarnation: 1, epoch: 1)
+        core.state.assignments["VIP1"]?.formerAddresses = [try #require(IPAddress("10.0.0.9"))]
+        let edited = ResourceStanding(configuration.resources[0], core: core, isQuorate: true)
+        #expect(edited.state == .started && edited.reason == "still has the address 10.0.0.9")
+
+        let managed = Set(configuration.resources.compactMap(\.virtualAddress))
+        core.addresses.start(core.state, inheriting: InheritedAddresses(managed: managed), now: .zero)
+        let silent = ResourceStanding(configuration.resources[0], core: core, isQuorate: false)
+        #expect(silent.state == .blocked && silent.reason == "no quorum")
+
+        core.state.probes = ProbeLedger()
+        core.state.probes?.leftRunning[NodeID(1)] = ["VIP2"]
+        #expect(ResourceStanding(configuration.resources[1], core: core, isQuorate: false).state == .started)
+    }
+
+    @Test
     func `The remedy of a faulty link names the node that can show it`() throws {
         let address = try #require(IPAddress("10.0.0.1"))
         let link = LinkView(node: "ctl2", link: 0, local: address, remote: address, state: .held)

@@ -60,7 +60,12 @@ struct ResourceStanding {
         case .running where report.response == .blocked: return Self(.failed, on: node, blocked ?? report.reason)
         case .running where core.reports[node]?.takenAddresses?.contains(resource) == true:
             return Self(.blocked, on: node, NoticeText.describe(.stillAnswers, name: core.nodeName))
-        case .running: return Self(.started, on: node, blocked ?? "")
+        case .running:
+            if let outage: String = outage(of: resource, on: node, core: core, isQuorate: isQuorate) {
+                return Self(.blocked, on: node, outage)
+            }
+            let former: String? = assigned.formerAddresses?.first.map { "still has the address \($0)" }
+            return Self(.started, on: node, blocked ?? former ?? "")
         // Nothing restarts an unmanaged resource.
         case .starting
         where core.condition(of: resource, on: node, report).isFailing
@@ -72,6 +77,12 @@ struct ResourceStanding {
         case .failed, .unknown: return Self(.failed, on: node, report.reason)
         case .stopped: return nil
         }
+    }
+
+    /// Why a virtual IP that stays on its node does not answer there.
+    private static func outage(of unit: ResourceName, on node: NodeID, core: NodeCore, isQuorate: Bool) -> String? {
+        if !isQuorate, node == core.id, core.isSilenced(unit) { return noQuorum }
+        return core.plan?.node(of: unit) == node ? core.reports[node]?.obstacles?[unit] : nil
     }
 
     private static func unreported(
@@ -125,7 +136,13 @@ struct ResourceStanding {
             // Nodes report only to the leader.
             let seen: [Self] = core.reports.values.sorted { $0.node < $1.node }
                 .filter { $0.node == core.id || core.isHeard($0.node) && core.consensus.role == .leader }
-                .compactMap { probed(resource.name, in: $0, isManaged: isManaged) }
+                .compactMap {
+                    probed(
+                        resource.name,
+                        in: $0,
+                        isManaged: isManaged && core.state.probes?.leftRunning[$0.node] == nil
+                    )
+                }
             if let node: NodeID = seen.first(where: { $0.state == .started })?.node {
                 return Self(.started, on: node, "was started outside cluster control")
             }
