@@ -202,8 +202,8 @@ struct AdoptionTests {
         #expect(site.cluster.places(of: "new").map { $0 != node } == [true] && site.cluster.stops(of: "new") == 1)
     }
 
-    @Test
-    func `An address that was moved in maintenance is adopted without a stop on its new node`() throws {
+    @Test(arguments: [true, false])
+    func `An address that was moved in maintenance is adopted without a stop on its new node`(refreshes: Bool) throws {
         var site = try Site()
         let address = VirtualIP(address: try #require(IPAddress("10.9.0.1")), prefixLength: 24)
         try configure(&site) { $0.resources.append(Resource(name: "new", kind: .virtualIP(address))) }
@@ -212,8 +212,9 @@ struct AdoptionTests {
             let from = try #require(site.cluster.places(of: "new").first)
             let to = site.cluster.voters.first { $0 > from } ?? site.cluster.voters[0]
             site.cluster.stopManually("new", on: from)
+            if !refreshes { try site.run(1) }
             site.cluster.startManually("new", on: to)
-            try change(.refresh(nil), &site)
+            if refreshes { try change(.refresh(nil), &site) } else { try site.run(1) }
             #expect(site.cluster.answering(for: "new") == [to])
         }
     }

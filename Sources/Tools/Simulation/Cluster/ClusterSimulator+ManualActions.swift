@@ -19,6 +19,7 @@ extension ClusterSimulator {
             address: state.configuration.resource(named: unit)?.virtualAddress
         )
         host.deaths.remove(unit)
+        reportAddressEvent(unit, on: index)
     }
 
     /// Stops a unit on a node, or demotes the instance there, without the agent's knowledge.
@@ -30,6 +31,13 @@ extension ClusterSimulator {
             hosts[index].active[name] = nil
             hosts[index].deaths.insert(name)
         }
+        reportAddressEvent(unit, on: index)
+    }
+
+    /// The kernel's event for an unmanaged address; what the runner does about a managed one is not simulated.
+    private mutating func reportAddressEvent(_ unit: ResourceName, on index: Int) {
+        guard observer.isAddress(unit), !state.configuration.isManaged(unit, on: hosts[index].id) else { return }
+        queue.insert(.tell(index, hosts[index].disk.incarnation, .check(unit)), at: now)
     }
 
     /// Makes the probes of a resource on a node slow, and optionally fail.
