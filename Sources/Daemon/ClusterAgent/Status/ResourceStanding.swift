@@ -144,7 +144,8 @@ struct ResourceStanding {
                     )
                 }
             if let node: NodeID = seen.first(where: { $0.state == .started })?.node {
-                return Self(.started, on: node, "was started outside cluster control")
+                let verb: String = core.state.probes?.leftRunning[node] == nil ? "was started" : "was left running"
+                return Self(.started, on: node, "\(verb) outside cluster control")
             }
             if let first: Self = seen.first { return first }
         }
