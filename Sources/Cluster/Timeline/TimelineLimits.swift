@@ -16,12 +16,6 @@ public struct TimelineLimits: Sendable {
         public let events: Int
         /// The most events about one subject, such as one server.
         public let perSubject: Int
-
-        /// Creates a quota.
-        public init(events: Int, perSubject: Int) {
-            self.events = events
-            self.perSubject = perSubject
-        }
     }
 
     /// The most characters of a message or a reason.

@@ -21,10 +21,4 @@ public struct LogFileOffer: Hashable, Codable, Sendable {
     public var path: String
     /// Why it could not be opened.
     public var failure: String?
-
-    /// Describes an outcome.
-    public init(path: String, failure: String? = nil) {
-        self.path = path
-        self.failure = failure
-    }
 }

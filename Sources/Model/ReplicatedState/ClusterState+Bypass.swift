@@ -14,9 +14,6 @@ extension ClusterState {
             && !configuration.fenceDevices.isEmpty && configuration.voters.count > 1
     }
 
-    /// Whether a majority can be without a quorum, and could fence the rest.
-    public var permitsBypass: Bool { holdsBackAfterBoot && configuration.voters.count > 2 }
-
     /// The bypassed node that a unit of a promotable clone waits for, because it may have newer data; nil for none.
     ///
     /// An instance waits for its attributes, from which the agent computes a score. A promotion waits for its instance.

@@ -11,14 +11,6 @@ public struct RuleProblem: Hashable, Sendable, CustomStringConvertible {
     /// How to correct it.
     public var remedy: String
 
-    /// Describes a problem.
-    public init(option: String, index: Int?, text: String, remedy: String) {
-        self.option = option
-        self.index = index
-        self.text = text
-        self.remedy = remedy
-    }
-
     /// The location, the problem and the remedy on one line.
     public var description: String { "\(option)\(index.map { " line \($0 + 1)" } ?? ""): \(text); \(remedy)" }
 }
