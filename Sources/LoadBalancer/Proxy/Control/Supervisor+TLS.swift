@@ -4,7 +4,9 @@ import RuleLanguage
 
 /// Certificates and keys of the plan, built once and kept until they change.
 extension Supervisor {
-    /// Gives a server its context. If its files cannot be used, the previous context stays under the same settings.
+    /// Gives a server its context.
+    ///
+    /// If its files cannot be used, the previous context stays under the same settings.
     ///
     /// - Parameters:
     ///   - server: The server of the new plan.
