@@ -36,7 +36,9 @@ extension ClusterSimulator {
 
     /// The kernel's event for an unmanaged address; what the runner does about a managed one is not simulated.
     private mutating func reportAddressEvent(_ unit: ResourceName, on index: Int) {
-        guard observer.isAddress(unit), !state.configuration.isManaged(unit, on: hosts[index].id) else { return }
+        guard state.configuration.resource(named: unit)?.isAddress == true,
+            !state.configuration.isManaged(unit, on: hosts[index].id)
+        else { return }
         queue.insert(.tell(index, hosts[index].disk.incarnation, .check(unit)), at: now)
     }
 
