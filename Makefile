@@ -190,9 +190,7 @@ model:
 # A build by whole modules is faster from scratch, but not incremental, and crashes have no line numbers. A fresh clone
 # builds that way. A change recompiles everything, so later builds follow the last one unless WHOLE_MODULES=1 or 0 is set.
 WHOLE_MODULES ?= $(shell [ -e .build/debug.yaml ] && ! grep -q -e -disable-batch-mode .build/debug.yaml || echo 1)
-ONE_TIME_FLAGS := -debug-info-format none --disable-index-store $(addprefix -Xswiftc ,-use-ld=lld \
-  -whole-module-optimization -num-threads 1 -disable-batch-mode -no-emit-module-separately-wmo)
-BUILD_TESTS = $(SWIFT) build --build-tests $(if $(filter-out 0,$(WHOLE_MODULES)),$(ONE_TIME_FLAGS))
+BUILD_TESTS = $(SWIFT) build --build-tests $(if $(filter-out 0,$(WHOLE_MODULES)),$(file <.ci/whole-module-flags))
 
 # Runs all tests in parallel; FILTER=regex selects tests and builds only what they need, JOBS=n limits the concurrent
 # suites. See docs/internals/testing.md.
