@@ -14,17 +14,18 @@ extension NodeExecutor {
         takeProbeRequests()
         permitWaits.review(cells, now: now)
         var pass: Pass = Pass(now: now, cells: cells.values, path: addressPath)
-        awaitedAddresses = []
+        var awaited: Set<ResourceName> = []
         for name in pass.order(names) {
             guard var cell = cells[name] else { continue }
             endUnanswered(&cell, name, &pass, into: &effects)
             advance(&cell, name, &pass, into: &effects)
             if let operation = cell.operation { _ = pass.isDue(operation.until) }
             if cell.resource.isAddress, cell.isWanted, needsProbes(cell), cell.isDown || cell.isSuspended {
-                awaitedAddresses.insert(name)
+                awaited.insert(name)
             }
             cells[name] = cell
         }
+        awaitedAddresses = awaited
         if hasProbedAll, configuration != nil {
             probed = true
             probedVersion = version
@@ -281,7 +282,7 @@ extension NodeExecutor {
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease.isHeld, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
-        if addressesInUse.contains(name) || cells[name].map(awaitsProbes) == true { return false }
+        if version < newestVersion || addressesInUse.contains(name) || cells[name].map(awaitsProbes) == true { return false }
         // Its agent computes a score from the attributes.
         if awaitedEntry != nil, cells[name]?.resource.isPromotableInstance == true { return false }
         return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)

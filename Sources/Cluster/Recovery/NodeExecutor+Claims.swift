@@ -14,7 +14,9 @@ extension NodeExecutor {
 
     /// Whether the start or resumption of an address needs probes that show no other holder.
     func needsProbes(_ cell: ResourceCell) -> Bool {
-        (claims.needsProbes || cell.isSuspended) && addressRules[cell.resource.name] == .silence
+        if addressRules[cell.resource.name] == .silence { return claims.needsProbes || cell.isSuspended }
+        // A detached holder does not learn of a new rule, so a start that has begun to wait keeps waiting.
+        return claims.needsProbes && awaitedAddresses.contains(cell.resource.name)
     }
 
     func awaitsProbes(_ cell: ResourceCell) -> Bool {

@@ -25,6 +25,8 @@ public struct NodeExecutor: Sendable {
     package var faults = RecoveryFaults()
     @Indirect var configuration: ClusterConfiguration?
     var version: ConfigurationVersion = 0
+    /// The version that the log has applied; inputs that follow from it can precede its configuration.
+    public var newestVersion: ConfigurationVersion = 0
     /// The newest log entry that this node is known to have applied.
     var applied: LogIndex = 0
     @Indirect var graph: ColocationGraph?

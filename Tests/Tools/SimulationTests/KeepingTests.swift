@@ -100,6 +100,30 @@ struct KeepingTests {
         #expect(try site.serves(on: owner, for: 5))
     }
 
+    @Test(arguments: [true, false], [8.0, 30])
+    func `A start waits for a claimant also after a change of its rule`(isTied: Bool, seconds: Double) throws {
+        var site = try Site.unfenced(nodes: 3, lastNode: true)
+        let claimant = site.others[0]
+        site.isolateAll()
+        site.cluster.pause(site.holder, for: .seconds(seconds))
+        try site.run(seconds + 1)
+        site.cluster.heal()
+        site.cluster.partition([[claimant], [site.holder, site.others[1]]])
+        #expect(try site.serves(on: claimant, for: 8))
+        #expect(try #require(site.cluster.state.assignments["vip"]?.node) != claimant)
+        site.cluster.configure {
+            if isTied {
+                $0.colocations = [.init(id: "with", resource: "vip", with: "solo", score: .infinity)]
+            } else {
+                $0.resources[0].requires = .fencing
+            }
+        }
+        #expect(try site.serves(on: claimant, for: 8))
+        site.cluster.powerOff(claimant)
+        site.cluster.change(.fenceConfirmed(node: claimant, incarnation: 1), on: try #require(site.cluster.leader))
+        #expect(try site.cluster.run(for: .seconds(5)) { $0.answering(for: "vip").count == 1 })
+    }
+
     @Test(arguments: [true, false])
     func `A learner probes for a rival while an address lingers on it, and claims nothing`(lingers: Bool) throws {
         let site = try Site.unfenced(nodes: 2, lastNode: true)

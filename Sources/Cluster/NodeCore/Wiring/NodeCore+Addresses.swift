@@ -75,7 +75,8 @@ extension NodeCore {
     }
 
     private var hasDetachedNode: Bool {
-        !addresses.probed.isEmpty
+        state.configuration.properties.lastNodeServes == true
+            && !(addresses.probed.isEmpty && executor.awaitedAddresses.isEmpty)
             && state.configuration.nodes.contains {
                 $0.id != id && $0.role.runsResources
                     && !(consensus.state(of: $0.id) == .alive(holdsLease: true) && consensus.sharesHistory(with: $0.id))
