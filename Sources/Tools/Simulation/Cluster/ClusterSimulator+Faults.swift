@@ -245,10 +245,10 @@ extension ClusterSimulator {
             }
             if roles.count(where: { !self.places(of: $0.name).isEmpty }) >= workers { return nil }
         }
-        // An address stays with a node that claims it.
+        // An address stays with a node that claims it; until the leader has released it, a fence may still end that.
         let isClaimed: Bool = hosts.contains {
             !core.contains($0.id) && $0.active[resource.name]?.isClaim == true
-                && $0.answers(for: resource.name, at: now)
+                && $0.answers(for: resource.name, at: now) && state.assignments[resource.name]?.node != $0.id
         }
         if isClaimed, resource.copy == nil, places.count == 1 { return nil }
         if places.isEmpty, hasNoPlace(resource, core) { return nil }
