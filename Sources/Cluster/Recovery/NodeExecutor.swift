@@ -134,7 +134,7 @@ public struct NodeExecutor: Sendable {
             watchdog = armed
         case .circumstances(let new): changed = take(new, now: now) || changed
         case .check(let resource):
-            cells[resource]?.isCheckDue = true
+            cells[configuration?.unit(of: resource, on: node) ?? resource]?.isCheckDue = true
             changed = true
         case .tick: changed = changed || cellDeadline.map { now >= $0 } ?? false
         }

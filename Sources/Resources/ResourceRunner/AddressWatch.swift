@@ -52,9 +52,8 @@ final class AddressWatch {
                 if !link.isUp { noteLostRoutes { $0.link.index == link.index } }
             case .linkGone(let link): operations.noteOutage(of: link.index)
             case .address(let added):
-                for (name, virtual) in configured ?? [:] where virtual.address == added.address {
-                    if operations.held[name] == nil { report(.check(name)) }
-                }
+                if operations.held.values.contains(where: { $0.virtual.address == added.address }) { continue }
+                for (name, ip) in configured ?? [:] where ip.address == added.address { report(.check(name)) }
             case .addressGone(let gone): noteLostRoutes { $0.virtual.address == gone.address }
             case .overrun:
                 for index in operations.held.values.map(\.link.index) {

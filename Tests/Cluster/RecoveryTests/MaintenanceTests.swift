@@ -114,6 +114,20 @@ struct MaintenanceTests {
         #expect(script.pending == ["stop app", "stop vip"])
     }
 
+    @Test(arguments: [false, true])
+    func `An address that is added by hand in maintenance is probed, also if it is cloned`(isCloned: Bool) {
+        var configuration = Clusters.three().with(Clusters.address("vip"))
+        configuration.properties.maintenanceMode = true
+        if isCloned { configuration.clones = [ResourceClone(of: "vip")] }
+        var script = ExecutorScript(configuration)
+        for probe in script.pending { script.end(probe, .notRunning) }
+        script.lease(for: 1_000_000)
+        script.order([:], 1)
+        #expect(script.pending.isEmpty)
+        script.give(.check("vip"))
+        #expect(script.pending == ["probe \(configuration.unit(of: "vip", on: NodeID(1)))"])
+    }
+
     @Test
     func `A node that is told to leave stops what it runs, in maintenance too`() {
         var script = Self.running()
