@@ -62,7 +62,7 @@ package struct ListenerWatch {
     package mutating func judge(
         _ listeners: [Listener],
         now: Instant,
-        status: (Listener) -> (failure: String?, servers: [Reading])?
+        status: (Listener) -> (failure: ListenerFault?, servers: [Reading])?
     ) -> [String: ListenerFault] {
         let former: [String: Record] = exchange(&records, with: [:])
         var faults: [String: ListenerFault] = [:]
@@ -75,7 +75,7 @@ package struct ListenerWatch {
             var pool: ListenerFault? = Self.judgeServers(of: listener, report.servers, &record, now: now)
             if record.connections.keepFailing(report.servers, now: now), pool?.reason == nil { pool = .clientsFail }
             records[listener.name] = record
-            faults[listener.name] = report.failure.map { .notListening($0) } ?? pool
+            faults[listener.name] = report.failure ?? pool
         }
         return faults
     }

@@ -127,8 +127,9 @@ struct ProxyState {
 
 extension Listener {
     /// Why it does not accept all of its clients; nil if it does.
-    func failure(_ status: ListenerStatus?, _ failedBinds: [FailedBind]) -> String? {
-        failedBinds.first { places.contains($0.place) }.map { "\($0.place): \($0.reason)" } ?? status?.failure
+    func fault(_ status: ListenerStatus?, _ failedBinds: [FailedBind]) -> ListenerFault? {
+        failedBinds.first { places.contains($0.place) }.map { .notListening("\($0.place): \($0.reason)") }
+            ?? status?.failure.map { .notListening($0, missing: status?.missingFile) }
     }
 }
 

@@ -365,10 +365,7 @@ final class ProxySupervisor: Sendable {
         let (reports, now): ([ListenerStatus], Instant) = (state.status?.listeners ?? [], Clock.monotonic())
         let named: [String: ListenerStatus] = Dictionary(reports.map { ($0.name, $0) }) { $1 }
         var faults: [String: ListenerFault] = watch.listeners.judge(applied.map(\.listener), now: now) { listener in
-            named[listener.name].map { (listener.failure($0, state.failedBinds), $0.servers.map(\.reading)) }
-        }
-        for case (let name, .notListening(let text, _)) in faults where text == named[name]?.failure {
-            faults[name] = .notListening(text, missing: named[name]?.missingFile)
+            named[listener.name].map { (listener.fault($0, state.failedBinds), $0.servers.map(\.reading)) }
         }
         for name in faults.keys where state.refusal != nil && named[name] == nil {
             faults[name] = .notListening("haven-proxy rejected the listeners")

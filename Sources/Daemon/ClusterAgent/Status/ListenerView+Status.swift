@@ -2,6 +2,7 @@ import AdminAPI
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import Readiness
 import RuleLanguage
 
 extension ListenerView {
@@ -34,7 +35,7 @@ extension ListenerView {
         (droppedLogs, logFaults) = (known?.droppedLogs, known?.logFaults)
         waiting = known?.waiting
         queued = known?.queued
-        failure = listener.failure(known, failures)
+        failure = listener.fault(known, failures)?.reason
         servers = listener.servers.map { server in
             let report: ServerReport? = known?.servers.first { $0.name == server.name }
             var view = ServerView(server, report, now: now)

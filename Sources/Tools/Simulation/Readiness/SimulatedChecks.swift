@@ -119,7 +119,8 @@ struct SimulatedProxy {
         guard let version, let due: Instant = nextStatus, now >= due else { return }
         nextStatus = now + ListenerWatch.interval
         let faults: [String: ListenerFault] = watch.judge(listeners, now: now) { [listeners, servers] listener in
-            let failure: String? = listener.binds.contains { $0.port == busyPort } ? "the port is in use" : nil
+            let isBusy: Bool = listener.binds.contains { $0.port == busyPort }
+            let failure: ListenerFault? = isBusy ? .notListening("the port is in use") : nil
             return listeners.firstIndex { $0.name == listener.name }.map { pool in
                 (failure, servers[pool].map { ($0?.machine.isUp == false ? .down : .up, .available, $0?.last, 0, 0) })
             }
