@@ -5,14 +5,17 @@ public import Primitives
 extension ClusterState {
     /// Whether the loss of a node calls for a fence; in a pair from keepalived, only if a resource waits for one.
     public func lossNeedsFence(of node: NodeID) -> Bool {
-        guard configuration.pair?.kind == .lastNode else { return configuration.properties.stonithEnabled }
-        return configuration.units.contains { unit in
-            assignments[unit.name]?.node == node
-                && configuration.awaitsFence(
-                    unit,
-                    requiring: unit.requires ?? unit.kind.defaultRequirement,
-                    afterLossOf: node
-                )
+        configuration.pair?.kind == .lastNode
+            ? !unitsAwaitingFence(on: node).isEmpty : configuration.properties.stonithEnabled
+    }
+
+    /// The units of a node that need its fence for their own sake; their dependents on that node wait with them.
+    public func unitsAwaitingFence(on node: NodeID, fencedAddresses: [ResourceName] = []) -> [Resource] {
+        configuration.units.filter { unit in
+            let own: Requirement =
+                fencedAddresses.contains(unit.name) ? .fencing : unit.requires ?? unit.kind.defaultRequirement
+            return assignments[unit.name]?.node == node
+                && configuration.awaitsFence(unit, requiring: own, afterLossOf: node)
         }
     }
 

@@ -7,13 +7,8 @@ public import ReplicatedState
 public enum UnfencedUnits {
     /// The units that run on a node, and that no other node could start after its loss.
     public static func on(_ node: NodeID, in state: ClusterState, rules: AddressRules) -> [ResourceName] {
-        let configuration: ClusterConfiguration = state.configuration
-        guard configuration.properties.stonithEnabled, state.lacksFencing(node) else { return [] }
-        return configuration.units.filter { unit in
-            let requirement: Requirement =
-                rules[unit.name] == .fence ? .fencing : unit.requires ?? unit.kind.defaultRequirement
-            return state.assignments[unit.name]?.node == node && unit.copy?.node == nil
-                && configuration.awaitsFence(unit, requiring: requirement, afterLossOf: node)
-        }.map(\.name)
+        guard state.lacksFencing(node) else { return [] }
+        return state.unitsAwaitingFence(on: node, fencedAddresses: rules.names(with: .fence))
+            .filter { $0.copy?.node == nil }.map(\.name)
     }
 }
