@@ -57,7 +57,7 @@ extension PlacementReason {
         case .banned: "was banned by an operator until: haven resource clear"
         case .obstructed(let reason), .unready(let reason): reason
         case .nodeCheck(let name, let score): "node check \(name) passes \(score)"
-        case .unmanaged: "runs it unmanaged"
+        case .unmanaged: "keeps it while it is unmanaged"
         case .leftAfterFailure: "failed there and is blocked (on-fail=block) until: haven resource cleanup"
         case .failures(let count, let limit):
             "failed \(count == 1 ? "once" : "\(count) times") there, \(Self.allowed(limit - 1)) allowed"

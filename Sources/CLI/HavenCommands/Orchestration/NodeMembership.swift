@@ -19,9 +19,9 @@ struct NodeMembership {
     let shell: RemoteShell
 
     /// How long this node's agent may take to learn what the leader has committed.
-    private static let newsPatience = Duration.seconds(10)
+    private static let commitTimeout: Duration = .seconds(10)
     /// How long a node may take to hand its work over and end.
-    private static let leavePatience: Duration = AgentService.stopPatience
+    private static let leaveTimeout: Duration = AgentService.stopPatience
 
     /// Adds a machine to the configuration, and has it join; where that fails it is taken out again.
     func add(_ word: String, role: NodeRole, arrival: Arrival) throws(CommandFailure) {
@@ -90,7 +90,7 @@ struct NodeMembership {
     /// The leader has the node; this node's agent may hear of it a moment later.
     private func token(for node: NodeName) throws(CommandFailure) -> String {
         var token: String?
-        _ = Polling.remainder(after: Self.newsPatience) {
+        _ = Polling.remainder(after: Self.commitTimeout) {
             token = try? session.query(.token(node: node))
             return token == nil ? [node] : []
         }
@@ -139,11 +139,11 @@ struct NodeMembership {
 
     /// Waits until a node is no longer online; an agent of the first release answers a stop before that.
     func waitForEnd(of name: NodeName) throws(CommandFailure) {
-        let online: [NodeName] = try Polling.remainder(after: Self.leavePatience) { () throws(CommandFailure) in
+        let online: [NodeName] = try Polling.remainder(after: Self.leaveTimeout) { () throws(CommandFailure) in
             try session.status().nodes.filter { $0.name == name && $0.state == .online }.map(\.name)
         }
         if online.isEmpty { return }
-        let seconds = Self.leavePatience.components.seconds
+        let seconds = Self.leaveTimeout.components.seconds
         throw CommandFailure(.failed, "\(name) is still running after \(seconds) s; see haven status")
     }
 }

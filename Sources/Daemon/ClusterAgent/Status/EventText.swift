@@ -60,7 +60,7 @@ struct EventText {
             return [(.error, "\(fault): this node does not participate until it can write again")]
         case .storage(nil): return [(.notice, "the disk is writable again: this node participates")]
         case .leaseLost:
-            return [(.warning, "the lease ended: virtual IPs are silenced, and no resource is started")]
+            return [(.warning, "the lease ended: virtual IPs that need it are silenced, and no resource is started")]
         case .committed(let entry): return lines(for: entry)
         }
     }
