@@ -67,6 +67,17 @@ struct SlowDiskTests {
         #expect(site.cluster.state.fences.keys.sorted() == [site.holder])
     }
 
+    @Test(arguments: [2, 3])
+    func `A leader that must be fenced yields to a successor with a slow disk`(nodes: Int) throws {
+        var site = try Site(nodes: nodes, onLeader: true) { options in
+            for node in options.configuration.nodes.dropFirst() { options.syncTimes[node.id] = .milliseconds(150) }
+        }
+        let holder = site.holder
+        _ = site.cluster.inject(Fault(.failsToStop, at: 0, node: holder, other: holder, length: 60_000, amount: 1000))
+        site.cluster.configure { $0.resources[3].enabled = false }
+        #expect(try site.cluster.run(for: .seconds(15)) { $0.fences == 1 })
+    }
+
     @Test(arguments: [1, 2, 3, 5], [false, true])
     func `A stall under all nodes delays a change and stops nothing`(nodes: Int, isFenced: Bool) throws {
         let options = ClusterOptions(ClusterOptions.example(nodes: nodes, fencing: isFenced))

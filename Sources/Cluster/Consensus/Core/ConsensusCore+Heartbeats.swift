@@ -137,8 +137,8 @@ extension ConsensusCore {
         if currentRole == .follower, currentLeader != nil { return }
         let led = currentRole == .leader
         becomeFollower(term: term, leader: nil)
-        // The others still follow this node's old term, and they let it stand again without waiting.
-        if led { election.deadline = clock + jitter() }
+        // Its followers elect it again without waiting. A node that is to be fenced lets its successor finish.
+        if led, !own.denied.contains(id) { election.deadline = clock + jitter() }
     }
 
     mutating func receive(_ ack: HeartbeatAck, from slot: Int) {
