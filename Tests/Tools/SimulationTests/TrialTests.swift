@@ -31,8 +31,9 @@ struct TrialTests {
         #expect(report.starts >= 4)
     }
 
-    /// A leaving node's pending instance held up an ordered clone; a peer's commit index hid stored changes.
-    @Test(arguments: [97_000_002_323, 97_000_000_899] as [UInt64])
+    /// A leaving node's pending instance held up an ordered clone; a peer's commit index hid stored changes; a new leader
+    /// planned with a report from its former term; a leader that had to be fenced was always elected again.
+    @Test(arguments: [97_000_002_323, 97_000_000_899, 92_200_001_578, 92_200_000_215] as [UInt64])
     func `A seed that has failed passes`(seed: UInt64) {
         let report = Trial(seed: seed).run()
         #expect(report.failure == nil, "\(report.failure?.description ?? "")")

@@ -2,9 +2,7 @@ import Consensus
 public import Primitives
 public import ReplicatedState
 
-/// The current session of each peer, and the latest report of each node.
-///
-/// Followers keep reports too, so that they can pass them to recovery when they are elected.
+/// The current session of each peer, and the latest report of each node; only a leader gets those of its peers.
 @usableFromInline
 struct PeerRegistry: Sendable {
     struct Session: Hashable, Sendable {

@@ -31,9 +31,8 @@ extension NodeCore {
         }
         effects.append(.event(.elected(term)))
         updateAllLiveness(now: now, into: &effects)
-        for report in peers.reports.values.sorted(by: { $0.node < $1.node }) {
-            recover(.report(report), now: now, into: &effects)
-        }
+        // Peers report to each new leader; what they sent in an earlier term may be long outdated.
+        if let own: NodeReport = peers.reports[id] { recover(.report(own), now: now, into: &effects) }
     }
 
     mutating func stopLeading(into effects: inout [NodeEffect]) {
