@@ -291,8 +291,10 @@ extension ClusterSimulator {
         let isLost = sets.contains { set in set.voters.filter { knowsItsPast($0.node) }.count * 2 <= set.count }
         // After a boot, learners do not count towards half of the configured voters (RULE 4.2-f).
         let configured: [Node] = state.configuration.voters
-        guard isLost || state.permitsBypass && configured.count(where: { knowsItsPast($0.id) }) * 2 < configured.count
-        else { return }
+        let isOutnumbered: Bool = configured.count { knowsItsPast($0.id) } * 2 < configured.count
+        // One of two nodes that boots alone waits for its peer, and that one can join only a cluster with a leader.
+        let awaitsJoin: Bool = configured.count == 2 && !configured.allSatisfy { members.contains($0.id) }
+        guard isLost || state.permitsBypass && isOutnumbered || awaitsJoin else { return }
         // Whoever is told that there is a quorum asks on another machine.
         let able = hosts.indices.filter {
             hosts[$0].isRunning && !hosts[$0].disk.durable.isNewcomer
