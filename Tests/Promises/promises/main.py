@@ -31,6 +31,7 @@ BREAK: str = "break"
 MOMENTARY_KEYS: tuple[str, ...] = (
     "status/findings",
     "status/agent/stalls/",
+    "status/links/fault",
     "status/listeners/droppedLogs",
     "status/listeners/logFaults",
     "status/survival/notVerified",
