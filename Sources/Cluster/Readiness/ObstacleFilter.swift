@@ -1,3 +1,4 @@
+import ClusterModel
 package import Primitives
 
 /// Decides which obstacles are reported.
@@ -19,6 +20,8 @@ package struct ObstacleFilter {
 
     /// Takes all present obstacles; returns whether `reported` changed.
     package mutating func update(_ found: [ResourceName: String], held: Set<ResourceName>, now: Instant) -> Bool {
+        // A cloned address has an obstacle under the name of its resource too.
+        let held: Set<ResourceName> = held.union(held.map(UnitName.configured))
         waiting = found.keys.filter { held.contains($0) && reported[$0] == nil }
             .reduce(into: [:]) { $0[$1] = waiting[$1] ?? now + Self.holdDown }.filter { now < $1 }
         let due: [ResourceName: String] = found.filter { waiting[$0.key] == nil }

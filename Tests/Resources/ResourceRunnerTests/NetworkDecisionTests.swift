@@ -1,3 +1,4 @@
+import ClusterModel
 import Netlink
 import Primitives
 import Readiness
@@ -28,6 +29,17 @@ struct NetworkDecisionTests {
         #expect(update(["held": "down"], at: 160) == ["held": "down"])
         #expect(update(["held": "gone"], at: 161) == ["held": "gone"])
         #expect(update([:], at: 162) == [:])
+    }
+
+    @Test
+    func `A brief flap is not reported for a cloned address, under either of its names`() {
+        var filter = ObstacleFilter()
+        let instance = UnitName.copy(of: "vip", on: "n1")
+        let found = ["vip": "down", instance: "down"]
+        _ = filter.update(found, held: [instance], now: .zero)
+        #expect(filter.reported == [:])
+        _ = filter.update(found, held: [instance], now: .zero + .milliseconds(100))
+        #expect(filter.reported == found)
     }
 
     @Test
