@@ -32,6 +32,9 @@ struct PeerRegistry: Sendable {
         if reports[peer]?.session != session.id { reports[peer] = nil }
     }
 
+    /// Peers report to each new leader; what they sent in an earlier term may be long outdated.
+    mutating func forgetReports(except own: NodeID) { reports = reports.filter { $0.key == own } }
+
     /// Whether a report is about its sender and belongs to the sender's current session.
     func accepts(_ report: NodeReport, from peer: NodeID) -> Bool {
         report.node == peer && report.session == sessions[peer]?.id

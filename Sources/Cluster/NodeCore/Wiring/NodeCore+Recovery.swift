@@ -13,6 +13,7 @@ extension NodeCore {
         into effects: inout [NodeEffect]
     ) {
         leadership.begin(term)
+        peers.forgetReports(except: id)
         recovery = RecoveryCore(
             term: term,
             leader: id,
@@ -31,7 +32,6 @@ extension NodeCore {
         }
         effects.append(.event(.elected(term)))
         updateAllLiveness(now: now, into: &effects)
-        // Peers report to each new leader; what they sent in an earlier term may be long outdated.
         if let own: NodeReport = peers.reports[id] { recover(.report(own), now: now, into: &effects) }
     }
 
