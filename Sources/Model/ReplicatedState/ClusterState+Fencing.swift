@@ -6,17 +6,14 @@ extension ClusterState {
     /// Whether the loss of a node calls for a fence; in a pair from keepalived, only if a resource waits for one.
     public func lossNeedsFence(of node: NodeID) -> Bool {
         configuration.pair?.kind == .lastNode
-            ? !unitsAwaitingFence(on: node).isEmpty : configuration.properties.stonithEnabled
+            ? configuration.units.contains { awaitsFence($0, on: node) } : configuration.properties.stonithEnabled
     }
 
-    /// The units of a node that need its fence for their own sake; their dependents on that node wait with them.
-    public func unitsAwaitingFence(on node: NodeID, fencedAddresses: [ResourceName] = []) -> [Resource] {
-        configuration.units.filter { unit in
-            let own: Requirement =
-                fencedAddresses.contains(unit.name) ? .fencing : unit.requires ?? unit.kind.defaultRequirement
-            return assignments[unit.name]?.node == node
-                && configuration.awaitsFence(unit, requiring: own, afterLossOf: node)
-        }
+    /// Whether a unit runs on a node and needs its fence for its own sake; its dependents there wait with it.
+    public func awaitsFence(_ unit: Resource, on node: NodeID, isFencedAddress: Bool = false) -> Bool {
+        let own: Requirement = isFencedAddress ? .fencing : unit.requires ?? unit.kind.defaultRequirement
+        return assignments[unit.name]?.node == node
+            && configuration.awaitsFence(unit, requiring: own, afterLossOf: node)
     }
 
     /// How many earlier fences are remembered.

@@ -7,8 +7,9 @@ public import ReplicatedState
 public enum UnfencedUnits {
     /// The units that run on a node, and that no other node could start after its loss.
     public static func on(_ node: NodeID, in state: ClusterState, rules: AddressRules) -> [ResourceName] {
-        guard state.lacksFencing(node) else { return [] }
-        return state.unitsAwaitingFence(on: node, fencedAddresses: rules.names(with: .fence))
-            .filter { $0.copy?.node == nil }.map(\.name)
+        guard state.configuration.properties.stonithEnabled, state.lacksFencing(node) else { return [] }
+        return state.configuration.units.filter {
+            $0.copy?.node == nil && state.awaitsFence($0, on: node, isFencedAddress: rules[$0.name] == .fence)
+        }.map(\.name)
     }
 }
