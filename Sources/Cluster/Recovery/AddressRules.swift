@@ -20,6 +20,8 @@ public struct AddressRules: Hashable, Sendable {
 
     /// See `ClusterConfiguration.sharedAddresses`.
     public package(set) var shared: [ResourceName] = []
+    /// The resources whose address another resource may still have.
+    public package(set) var inUse: Set<ResourceName> = []
 
     /// Every address follows the lease.
     public init() {}
@@ -57,6 +59,7 @@ public struct AddressRules: Hashable, Sendable {
     public func inForce(in state: ClusterState) -> AddressRules {
         var result: AddressRules = self
         result.rules = rules.filter { $1 != .fence || state.fencedAddresses?.contains($0) == true }
+        result.inUse = Set(state.addressesInUse.keys)
         return result
     }
 }

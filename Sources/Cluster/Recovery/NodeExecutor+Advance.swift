@@ -282,8 +282,7 @@ extension NodeExecutor {
     /// an assignment that was decided before.
     private func mayStart(_ name: ResourceName) -> Bool {
         guard lease.isHeld, probed, !leaving, let sheet, version >= sheet.version, let graph else { return false }
-        if version < newestVersion { return false }
-        if addressesInUse.contains(name) || cells[name].map(awaitsProbes) == true { return false }
+        if addressRules.inUse.contains(name) || cells[name].map(awaitsProbes) == true { return false }
         // Its agent computes a score from the attributes.
         if awaitedEntry != nil, cells[name]?.resource.isPromotableInstance == true { return false }
         return !isObstructed(name) && !isHeld(name) && hasWhatItNeeds(name, graph) && !isOvertaking(name, graph)

@@ -32,7 +32,7 @@ extension NodeExecutor {
     /// Whether a restart for new parameters is left to the leader, which drains servers and keeps a clone's order.
     func defersRestart(of resource: Resource) -> Bool {
         circumstances.isUnderstood && configuration?.leaderRestarts(resource) == true
-            || addressesInUse.contains(resource.name)
+            || addressRules.inUse.contains(resource.name)
     }
 
     /// How long requests in flight may delay the requested stop of an address; nil for not at all.

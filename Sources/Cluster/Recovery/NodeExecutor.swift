@@ -25,8 +25,6 @@ public struct NodeExecutor: Sendable {
     package var faults = RecoveryFaults()
     @Indirect var configuration: ClusterConfiguration?
     var version: ConfigurationVersion = 0
-    /// The version that the log has applied; inputs that follow from it can precede its configuration.
-    public var newestVersion: ConfigurationVersion = 0
     /// The newest log entry that this node is known to have applied.
     var applied: LogIndex = 0
     @Indirect var graph: ColocationGraph?
@@ -52,7 +50,6 @@ public struct NodeExecutor: Sendable {
     @Indirect var circumstances: NodeCircumstances = NodeCircumstances()
     var claims: Claims = Claims()
     var addressRules: AddressRules = AddressRules()
-    var addressesInUse: Set<ResourceName> = []
     var sheets: SheetGate
     var permitWaits: PermitWaits = PermitWaits()
     /// Whether the former agent left its resources running, and no leader has taken charge since.
@@ -97,7 +94,9 @@ public struct NodeExecutor: Sendable {
         switch input {
         case .sheet(let sheet, _): changed = take(sheet) || changed
         case .lease(let until, let term): changed = takeLease(until, term: term, now: now, into: &effects) || changed
-        case .configuration(let configuration, let version):
+        case .configuration(let configuration, let version, let addresses):
+            changed = changed || addresses != addressRules
+            take(addresses, into: &effects)
             changed = take(configuration, version, now: now) || changed
             if !lease.isHeld {
                 // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
@@ -115,9 +114,9 @@ public struct NodeExecutor: Sendable {
         case .claims(let new):
             take(new, into: &effects)
             changed = true
-        case .addresses(let rules, let inUse):
-            (addressesInUse, changed) = (inUse, true)
+        case .addresses(let rules):
             take(rules, into: &effects)
+            changed = true
         case .applied(let index):
             changed = changed || index > applied
             applied = max(applied, index)

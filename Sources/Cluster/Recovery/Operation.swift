@@ -102,11 +102,10 @@ public enum ExecutorInput: Sendable {
     indirect case sheet(OrderSheet, from: NodeID)
     /// The node's lease was renewed, or is known to be over (nil), in this term.
     case lease(until: Instant?, term: Term)
-    /// A configuration was applied.
-    indirect case configuration(ClusterConfiguration, version: ConfigurationVersion)
-    /// The rules in force, and the resources whose address another resource may still have; passed before the
-    /// configuration that they belong to.
-    case addresses(AddressRules, inUse: Set<ResourceName>)
+    /// A configuration was applied. Its address rules come with it, because a start must not mix two versions.
+    indirect case configuration(ClusterConfiguration, version: ConfigurationVersion, AddressRules = AddressRules())
+    /// The address rules in force have changed under the same configuration.
+    case addresses(AddressRules)
     /// The requested probes changed; passed before the configuration that they belong to.
     indirect case probeRequests(ProbeRequests)
     /// An operation ended.

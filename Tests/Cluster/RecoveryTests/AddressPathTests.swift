@@ -30,10 +30,12 @@ struct AddressPathTests {
         configuration.resources = [Clusters.address("vip")]
         var script = ExecutorScript(configuration)
         script.lease(for: 5000)
-        script.give(.addresses(AddressRules(), inUse: ["vip"]))
+        var rules = AddressRules()
+        rules.inUse = ["vip"]
+        script.give(.addresses(rules))
         script.order(["vip": 1], 1)
         #expect(script.pending.isEmpty)
-        script.give(.addresses(AddressRules(), inUse: []))
+        script.give(.addresses(AddressRules()))
         #expect(script.pending == ["start vip"])
     }
 

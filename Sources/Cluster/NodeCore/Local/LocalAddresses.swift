@@ -13,7 +13,6 @@ struct LocalAddresses: Sendable {
     private(set) var rules: AddressRules = AddressRules()
     /// The virtual IPs with the rule `silence`.
     private(set) var probed: [ResourceName] = []
-    private(set) var inUse: Set<ResourceName> = []
     /// When the first overtime ends.
     private(set) var deadline: Instant?
     /// Whether the log has been replayed, so that an address which the configuration lacks is obsolete.
@@ -50,19 +49,18 @@ struct LocalAddresses: Sendable {
         endLease(except: [], now: now)
     }
 
-    /// Takes a newly applied state, and returns whether `rules` or `inUse` have changed.
+    /// Takes a newly applied state, and returns whether `rules` have changed.
     mutating func follow(_ state: ClusterState, isReconfigured: Bool) -> Bool {
         if isReconfigured, isEnforced { derived = AddressRules(state) }
-        let before: (AddressRules, Set<ResourceName>) = (rules, inUse)
-        (rules, inUse) = (derived.inForce(in: state), Set(state.addressesInUse.keys))
-        if exchange(&hasInheritedRules, with: false) || isReconfigured || rules != before.0 {
+        let hasChanged: Bool = exchange(&rules, with: derived.inForce(in: state)) != rules
+        if exchange(&hasInheritedRules, with: false) || isReconfigured || hasChanged {
             probed = rules.names(with: .silence)
             let new: [IPAddress: AddressRule] = rules.byAddress(in: state)
             apply(.ruleChanged, to: table.rules.keys.filter { new[$0] != table.rules[$0] })
             table.rules = new
         }
         if isReconfigured { configure(state.configuration) }
-        return (rules, inUse) != before
+        return hasChanged
     }
 
     /// An address that this cluster has assigned stays silent on its other nodes, whichever program adds it there.

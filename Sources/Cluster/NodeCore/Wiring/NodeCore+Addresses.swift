@@ -21,14 +21,14 @@ extension NodeCore {
         addresses.expire(now: now)
     }
 
-    /// Precedes the report that acknowledges a new configuration.
+    /// The executor gets the rules of a new configuration with that configuration.
     mutating func updateAddressRules(isReconfigured: Bool, now: Instant, into effects: inout [NodeEffect]) {
         // A new rule must not revive an address whose lease has ended.
         if executor.hasLapsed(at: now) { execute(.tick, now: now, into: &effects) }
         let hasChanged: Bool = addresses.follow(state, isReconfigured: isReconfigured)
         addresses.follow(managers: circumstances.reported.managers, state)
         addresses.publish(into: &effects)
-        if hasChanged { execute(.addresses(addresses.rules, inUse: addresses.inUse), now: now, into: &effects) }
+        if hasChanged, !isReconfigured { execute(.addresses(addresses.rules), now: now, into: &effects) }
     }
 
     mutating func reviewClaims(now: Instant, into effects: inout [NodeEffect]) {

@@ -9,7 +9,6 @@ import ReplicatedState
 extension NodeCore {
     /// Passes one input to the executor and acts on the result.
     mutating func execute(_ input: ExecutorInput, now: Instant, into effects: inout [NodeEffect]) {
-        executor.newestVersion = state.version
         executor.receive(input, now: now, into: &executorEffects.effects)
         guard executorEffects.begin() else { return }
         while let effect: ExecutorEffect = executorEffects.next() {
