@@ -44,6 +44,22 @@ struct KeepingTests {
     }
 
     @Test
+    func `The guard's kills spare the start of a claimed address`() throws {
+        var site = try Site(nodes: 3) {
+            ($0.configuration.properties.stonithEnabled, $0.configuration.properties.lastNodeServes) = (false, true)
+            $0.configuration.colocations = []
+        }
+        for node in site.others + [site.holder] { site.cluster.powerOff(node) }
+        site.cluster.powerOn(site.holder)
+        let index = try #require(site.cluster.index(of: site.holder))
+        let host = site.cluster.hosts[index]
+        #expect(try site.cluster.run(for: .seconds(20)) { _ in host.operations.values.contains { $0.isClaim } })
+        site.cluster.guardProcesses(index)
+        try site.run(0.1)
+        #expect(try site.serves(on: site.holder, for: 10))
+    }
+
+    @Test
     func `A voter that has returned delays no failover`() throws {
         var site = try Site.unfenced(nodes: 3)
         site.cluster.leave(site.others[0])
@@ -122,6 +138,32 @@ struct KeepingTests {
         site.cluster.powerOff(claimant)
         site.cluster.change(.fenceConfirmed(node: claimant, incarnation: 1), on: try #require(site.cluster.leader))
         #expect(try site.cluster.run(for: .seconds(5)) { $0.answering(for: "vip").count == 1 })
+    }
+
+    @Test(arguments: [true, false], [true, false])
+    func `A split pair keeps one owner through a change of the address's rule`(isTied: Bool, onLeader: Bool) throws {
+        var site = try Site(nodes: 2, onLeader: onLeader) {
+            ($0.configuration.properties.stonithEnabled, $0.configuration.properties.lastNodeServes) = (false, true)
+            $0.configuration.colocations = []
+        }
+        let claimant = site.others[0]
+        site.isolateAll()
+        site.cluster.pause(site.holder, for: .seconds(20))
+        try site.run(21)
+        #expect(try site.serves(on: claimant, for: 8))
+        let version = site.cluster.state.version
+        site.cluster.configure {
+            if isTied {
+                $0.colocations = [.init(id: "with", resource: "vip", with: "solo", score: .infinity)]
+            } else {
+                $0.resources[0].requires = .fencing
+            }
+        }
+        #expect(try !site.cluster.run(for: .seconds(20)) { $0.answering(for: "vip").contains(site.holder) })
+        #expect(site.cluster.state.version > version)
+        site.cluster.heal()
+        try site.run(30)
+        #expect(site.cluster.answering(for: "vip").count == 1)
     }
 
     @Test(arguments: [true, false])

@@ -67,15 +67,21 @@ struct SlowDiskTests {
         #expect(site.cluster.state.fences.keys.sorted() == [site.holder])
     }
 
-    @Test(arguments: [2, 3])
-    func `A leader that must be fenced yields to a successor with a slow disk`(nodes: Int) throws {
+    @Test(arguments: [2, 3, 5], [100, 200])
+    func `A leader that must be fenced yields to a successor with a slow disk`(nodes: Int, sync: Int) throws {
         var site = try Site(nodes: nodes, onLeader: true) { options in
-            for node in options.configuration.nodes.dropFirst() { options.syncTimes[node.id] = .milliseconds(150) }
+            for (index, node) in options.configuration.nodes.enumerated().dropFirst() {
+                options.syncTimes[node.id] = .milliseconds(index == 1 ? sync : 200)
+            }
         }
         let holder = site.holder
         _ = site.cluster.inject(Fault(.failsToStop, at: 0, node: holder, other: holder, length: 60_000, amount: 1000))
         site.cluster.configure { $0.resources[3].enabled = false }
-        #expect(try site.cluster.run(for: .seconds(15)) { $0.fences == 1 })
+        let term = try #require(site.cluster.leadingHost?.agent?.core.consensus.term)
+        try site.cluster.run(for: .seconds(15)) {
+            $0.fences == 1 || $0.leader == holder && $0.leadingHost?.agent?.core.consensus.term != term
+        }
+        #expect(site.cluster.fences == 1)
     }
 
     @Test(arguments: [1, 2, 3, 5], [false, true])

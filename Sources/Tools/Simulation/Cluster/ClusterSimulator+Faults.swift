@@ -245,12 +245,7 @@ extension ClusterSimulator {
             }
             if roles.count(where: { !self.places(of: $0.name).isEmpty }) >= workers { return nil }
         }
-        // An address stays with a node that claims it; until the leader has released it, a fence may still end that.
-        let isClaimed: Bool = hosts.contains {
-            !core.contains($0.id) && $0.active[resource.name]?.isClaim == true
-                && $0.answers(for: resource.name, at: now) && state.assignments[resource.name]?.node != $0.id
-        }
-        if isClaimed, resource.copy == nil, places.count == 1 { return nil }
+        if isClaimed(resource.name, outside: core), resource.copy == nil, places.count == 1 { return nil }
         if places.isEmpty, hasNoPlace(resource, core) { return nil }
         if !resource.enabled { return places.isEmpty ? nil : "\(resource.name) is disabled and runs" }
         guard places.count == 1, let place = places.first, core.contains(place) else {
@@ -280,10 +275,23 @@ extension ClusterSimulator {
         return nil
     }
 
-    /// Whether what a resource follows, in a role of one of both, leaves it nowhere to run.
+    /// An address stays with a node that claims it; until the leader has released it, a fence may still end that.
+    private func isClaimed(_ name: ResourceName, outside core: Set<NodeID>) -> Bool {
+        hosts.contains {
+            !core.contains($0.id) && $0.active[name]?.isClaim == true && $0.answers(for: name, at: now)
+                && state.assignments[name]?.node != $0.id
+        }
+    }
+
+    /// Whether a resource's primary leaves it nowhere to run.
     private func hasNoPlace(_ resource: Resource, _ core: Set<NodeID>) -> Bool {
         let workers = core.count { state.configuration.node($0)?.role.runsResources == true }
         return state.configuration.colocations.contains { constraint in
+            if constraint.resource == resource.name, constraint.score == .infinity,
+                isClaimed(constraint.with, outside: core)
+            {
+                return true
+            }
             // One copy is promoted, and another one is needed.
             if constraint.withRole == .unpromoted, constraint.resource == resource.name { return workers < 2 }
             // It failed too often where the other one is.

@@ -81,8 +81,8 @@ extension ClusterSimulator {
         func isSpared(_ name: ResourceName) -> Bool {
             requirements[known.resource(named: name)?.instance ?? name] == .nothing
         }
-        // With what is being started.
-        for (id, operation) in hosts[index].operations where operation.kind == .start {
+        // With what is being started; the start of an address has no process.
+        for (id, operation) in hosts[index].operations where operation.kind == .start && !operation.resource.isAddress {
             if !isSpared(operation.resource.name) { hosts[index].killed.insert(id) }
         }
         for name in hosts[index].active.keys.sorted() where !observer.isAddress(name) && !isSpared(name) {
