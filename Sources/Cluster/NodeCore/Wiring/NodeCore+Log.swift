@@ -212,7 +212,8 @@ extension NodeCore {
             updateTiming(now: now, into: &effects)
             updateOwnStatus(now: now, into: &effects)
             updateQuorumSettings(now: now, into: &effects)
-            execute(.configuration(state.configuration, version: state.version, addresses.rules), now: now, into: &effects)
+            let input: ExecutorInput = .configuration(state.configuration, version: state.version, addresses.rules)
+            execute(input, now: now, into: &effects)
         }
         notifyExecutorOfAppliedIndex(now: now, into: &effects)
         // Only now does the leader know when the leases of lost nodes end.
