@@ -83,7 +83,7 @@ extension Trial {
             simulator.guardAll()
             simulator.provokeWrites()
             simulator.endByHand(away)
-            isClean = simulator.tidy(removes: away.isEmpty)
+            isClean = simulator.tidy(without: away)
             if simulator.leadingHost?.agent?.core.consensus.isQuorate == true { lastLed = simulator.now }
             if simulator.now - lastLed > Self.operatorPatience.nanoseconds {
                 simulator.overrideLostQuorum()

@@ -246,7 +246,7 @@ extension ClusterSimulator {
             if roles.count(where: { !self.places(of: $0.name).isEmpty }) >= workers { return nil }
         }
         if isClaimed(resource.name, outside: core), resource.copy == nil, places.count == 1 { return nil }
-        if places.isEmpty, hasNoPlace(resource, core) { return nil }
+        if places.isEmpty, hasNoPlace(resource, core) || followsClaim(resource.name, outside: core) { return nil }
         if !resource.enabled { return places.isEmpty ? nil : "\(resource.name) is disabled and runs" }
         guard places.count == 1, let place = places.first, core.contains(place) else {
             let reasons = leader.notices.filter { notice in
@@ -283,15 +283,17 @@ extension ClusterSimulator {
         }
     }
 
+    /// Whether a resource must run with an address that a node outside `core` has claimed.
+    func followsClaim(_ name: ResourceName, outside core: Set<NodeID>) -> Bool {
+        state.configuration.colocations.contains {
+            $0.resource == name && $0.score == .infinity && isClaimed($0.with, outside: core)
+        }
+    }
+
     /// Whether a resource's primary leaves it nowhere to run.
     private func hasNoPlace(_ resource: Resource, _ core: Set<NodeID>) -> Bool {
         let workers = core.count { state.configuration.node($0)?.role.runsResources == true }
         return state.configuration.colocations.contains { constraint in
-            if constraint.resource == resource.name, constraint.score == .infinity,
-                isClaimed(constraint.with, outside: core)
-            {
-                return true
-            }
             // One copy is promoted, and another one is needed.
             if constraint.withRole == .unpromoted, constraint.resource == resource.name { return workers < 2 }
             // It failed too often where the other one is.

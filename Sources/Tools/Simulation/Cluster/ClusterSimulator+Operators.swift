@@ -54,11 +54,10 @@ extension ClusterSimulator {
 
     /// Takes back what operators did that keeps resources from running, and completes what they began.
     ///
-    /// - Parameter removes: Whether nodes are taken out of the cluster too; not while others stay away whose votes may be
-    ///   missed then.
+    /// - Parameter away: The nodes that stay away; while there are any, no node is removed, as its vote may be missed.
     /// - Returns: Whether nothing is left to take back.
-    mutating func tidy(removes: Bool) -> Bool {
-        guard let leader, completeErrands(removes: removes) else { return false }
+    mutating func tidy(without away: Set<NodeID>) -> Bool {
+        guard let leader, completeErrands(removes: away.isEmpty) else { return false }
         let configuration = state.configuration
         guard configuration.nodes.allSatisfy({ !$0.standby }), configuration.resources.allSatisfy(\.enabled),
             !OperatorEdits.isCareLeft(configuration)
@@ -74,7 +73,7 @@ extension ClusterSimulator {
             change(.cleanup(resource: resource, node: nil), on: leader)
             return false
         }
-        return state.moves.isEmpty
+        return state.moves.keys.allSatisfy { followsClaim($0, outside: Set(machines).subtracting(away)) }
     }
 
     /// What operators have begun and the cluster has not ended.
