@@ -6,6 +6,8 @@ public import Primitives
 /// docs/internals/address-probes.md.
 public struct LinkEvidence: Sendable {
     private struct Target {
+        /// False for a host's own address, which is probed as a sign of life.
+        var isVirtual: Bool = false
         var wantedAt: Instant = .zero
         var probedAt: Instant?
         var broadcastEchoAt: Instant = .zero
@@ -52,7 +54,7 @@ public struct LinkEvidence: Sendable {
     /// Takes the link's virtual IPs, and each peer's own address on it, if it has one.
     public mutating func follow(_ addresses: [IPAddress], peers: [IPAddress?], now: Instant) {
         (self.peers, peerCount) = (peers.compactMap { $0 }.sorted(), peers.count)
-        for address in addresses { targets[address, default: Target()].wantedAt = now }
+        for address in addresses { want(address, isVirtual: true, now: now) }
     }
 
     /// Records that announcements may have been missed.
@@ -62,7 +64,7 @@ public struct LinkEvidence: Sendable {
 
     /// Records that this node serves an address, and whether it has just started it.
     public mutating func noteHeld(_ address: IPAddress, isNew: Bool, now: Instant) {
-        targets[address, default: Target()].wantedAt = now
+        want(address, isVirtual: true, now: now)
         targets[address]?.searches = .final
         targets[address]?.suspect = nil
         if isNew { release(address) }
@@ -88,7 +90,7 @@ public struct LinkEvidence: Sendable {
     public mutating func plan(_ wanted: [IPAddress], _ purpose: ProbePurpose, now: Instant) -> [Probe] {
         let addresses: [IPAddress] = dueAnchors(wanted, purpose, now: now).filter { !wanted.contains($0) } + wanted
         for address in addresses {
-            targets[address, default: Target()].wantedAt = now
+            want(address, isVirtual: purpose != .reachability, now: now)
             targets[address]?.probedAt = now
         }
         expire(now: now)
@@ -150,12 +152,23 @@ public struct LinkEvidence: Sendable {
 
     private func isLocated(_ address: IPAddress) -> Bool { targets[address]?.searches.isFinal == true }
 
+    private mutating func want(_ address: IPAddress, isVirtual: Bool, now: Instant) {
+        targets[address, default: Target()].wantedAt = now
+        if isVirtual { targets[address]?.isVirtual = true }
+    }
+
+    private func isOfCluster(_ address: IPAddress) -> Bool {
+        targets[address]?.isVirtual == true || peers.contains(address)
+    }
+
+    private func mayHide(_ host: HostEvidence, _ address: IPAddress) -> Bool { !host.isExposed && isOfCluster(address) }
+
     private mutating func take(_ answer: ProbeAnswer, now: Instant) {
         let address: IPAddress = answer.address
         guard let target: Target = targets[address] else { return }
         var host: HostEvidence = hosts[answer.host] ?? HostEvidence(answer.host)
         switch answer.kind {
-        case .echo where !host.isExposed: return verify(host, hasExposed: address)
+        case .echo where mayHide(host, address): return verify(host, hasExposed: address)
         case .echo: host.takeEcho(from: address, now: now)
         case .timeExceeded:
             for key in hosts.keys where key.suffix(answer.host.count) == answer.host[...] {
@@ -180,7 +193,7 @@ public struct LinkEvidence: Sendable {
             if target.isSearching, address.family == .v4, let kind: Probe.Kind = target.searchKind { host.prefer(kind) }
             nextSearch = max(nextSearch, target.searchedAt + Self.searchPause)
         }
-        if address != .linkLocal(of: host.host) { host.isExposed = true }
+        if isOfCluster(address) { host.isExposed = true }
         if !target.searches.isFinal { targets[address]?.searches = .final }
         targets[address]?.suspect = nil
         store(host)
@@ -263,16 +276,16 @@ public struct LinkEvidence: Sendable {
     }
 
     private mutating func echo(_ addresses: [IPAddress], vacant: [IPAddress], now: Instant) -> [Probe] {
-        let known: [HostEvidence] = orderedHosts.filter(\.isExposed).sorted { $0.heardAt > $1.heardAt }
+        let known: [HostEvidence] = orderedHosts.sorted { $0.heardAt > $1.heardAt }
         var probes: Set<Probe> = []
         for host in known {
-            let due: [IPAddress] = addresses.filter(host.mayServe) + host.untried
+            let due: [IPAddress] = (addresses.filter(host.mayServe) + host.untried).filter { !mayHide(host, $0) }
             probes.formUnion(due.map { Probe(kind: .echo, address: $0, host: host.host) })
         }
         let nodes: [HostEvidence] = known.filter { peers.contains(where: $0.knows) }
         for address in vacant {
             let candidates: [HostEvidence] = known.filter { $0.knows(address) } + nodes.filter { !$0.knows(address) }
-            for host in candidates.prefix(Self.mostCandidates) {
+            for host in candidates.filter({ !mayHide($0, address) }).prefix(Self.mostCandidates) {
                 probes.insert(Probe(kind: .echo, address: address, host: host.host))
             }
         }

@@ -43,6 +43,16 @@ struct LinkEvidenceTests {
             (requests, replies) = ([], [])
         }
 
+        /// Probes a real server's own address, as a node does that looks for a sign of its own network.
+        mutating func probeNeighbour(_ host: HardwareAddress) -> ProbeVerdict? {
+            defer { now = now + .milliseconds(450) }
+            let answers = evidence.plan([ip(50)], .reachability, now: now)
+                .filter { $0.address == ip(50) && [host, Probe.broadcast].contains($0.host) }
+                .map { ProbeAnswer(kind: $0.kind == .echo ? .echo : .reply(sender: host), address: ip(50), host: host) }
+            evidence.receive(answers, now: now + Probe.timeout)
+            return evidence.verdicts(on: [ip(50)], .reachability, since: now, now: now + Probe.timeout)[ip(50)]
+        }
+
         @discardableResult
         mutating func run(_ rounds: Int) -> Set<ProbeVerdict> {
             var verdicts: [IPAddress: ProbeVerdict] = [:]
@@ -136,6 +146,19 @@ struct LinkEvidenceTests {
         network.idle()
         #expect(network.run(10) == [.answered([peer])])
         network.served = []
+        network.run(12)
+        #expect(network.taken == [ip(100)])
+        #expect((0..<100).allSatisfy { _ in network.run(1) == [.silent] })
+    }
+
+    @Test
+    func `A host that answers for its own address still hides the virtual IP`() {
+        var network = Network(1)
+        let server: HardwareAddress = [2, 0, 0, 0, 1, 0]
+        network.realServers = [server]
+        network.idle()
+        network.served = []
+        #expect((0..<5).allSatisfy { _ in network.probeNeighbour(server)?.hosts == [server] })
         network.run(12)
         #expect(network.taken == [ip(100)])
         #expect((0..<100).allSatisfy { _ in network.run(1) == [.silent] })
