@@ -55,6 +55,13 @@ public struct AddressRules: Hashable, Sendable {
     /// The addresses with a rule other than `lease`, by name.
     public func names(with rule: AddressRule) -> [ResourceName] { rules.filter { $0.value == rule }.keys.sorted() }
 
+    /// The units that run on a node, and that for want of a fence device no other node could start after its loss.
+    public func unfencedUnits(on node: NodeID, in state: ClusterState) -> [ResourceName] {
+        guard state.configuration.properties.stonithEnabled, state.lacksFencing(node) else { return [] }
+        return state.configuration.units.filter { $0.copy?.node == nil }
+            .filter { state.awaitsFence($0, on: node, isFencedAddress: self[$0.name] == .fence) }.map(\.name)
+    }
+
     /// The rules that a holder may use: it relies on a fence only once the log binds every leader to wait for one.
     public func inForce(in state: ClusterState) -> AddressRules {
         var result: AddressRules = self

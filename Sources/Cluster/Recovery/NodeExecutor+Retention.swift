@@ -46,14 +46,15 @@ extension NodeExecutor {
         !lease.isHeld && names.contains { outlastsLease($0) && (freezesWithoutQuorum || isFrozen($0)) }
     }
 
-    /// Takes new rules; without a lease, an address that has lost the fence rule falls silent.
-    mutating func take(_ rules: AddressRules, into effects: inout [ExecutorEffect]) {
+    /// Returns whether the rules are new; without a lease, an address that has lost the fence rule falls silent.
+    mutating func take(_ rules: AddressRules, into effects: inout [ExecutorEffect]) -> Bool {
         let ended: [ResourceName] = names.filter { outlastsLease($0) && rules[$0] != .fence }
-        addressRules = rules
-        guard !lease.isHeld, !ended.isEmpty else { return }
+        let hasChanged: Bool = exchange(&addressRules, with: rules) != rules
+        guard !lease.isHeld, !ended.isEmpty else { return hasChanged }
         effects.append(.suspendVirtualIPs)
         for name in ended { cells[name]?.suspendAddress() }
         voidUnlessKept(into: &effects)
+        return true
     }
 
     /// Another node may have the addresses by now: removes those that are still suspended, and stops their dependents.

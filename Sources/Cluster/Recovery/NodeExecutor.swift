@@ -95,8 +95,7 @@ public struct NodeExecutor: Sendable {
         case .sheet(let sheet, _): changed = take(sheet) || changed
         case .lease(let until, let term): changed = takeLease(until, term: term, now: now, into: &effects) || changed
         case .configuration(let configuration, let version, let addresses):
-            changed = changed || addresses != addressRules
-            take(addresses, into: &effects)
+            changed = take(addresses, into: &effects) || changed
             changed = take(configuration, version, now: now) || changed
             if !lease.isHeld {
                 // Unless the kernel silences what an earlier agent left, it must be gone before a lease lets it be reached.
@@ -114,9 +113,7 @@ public struct NodeExecutor: Sendable {
         case .claims(let new):
             take(new, into: &effects)
             changed = true
-        case .addresses(let rules):
-            take(rules, into: &effects)
-            changed = true
+        case .addresses(let rules): changed = take(rules, into: &effects) || changed
         case .applied(let index):
             changed = changed || index > applied
             applied = max(applied, index)

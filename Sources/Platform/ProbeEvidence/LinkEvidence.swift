@@ -157,9 +157,7 @@ public struct LinkEvidence: Sendable {
         if isVirtual { targets[address]?.isVirtual = true }
     }
 
-    private func isOfCluster(_ address: IPAddress) -> Bool {
-        targets[address]?.isVirtual == true || peers.contains(address)
-    }
+    private func isOfCluster(_ ip: IPAddress) -> Bool { targets[ip]?.isVirtual == true || peers.contains(ip) }
 
     private func mayHide(_ host: HostEvidence, _ address: IPAddress) -> Bool { !host.isExposed && isOfCluster(address) }
 

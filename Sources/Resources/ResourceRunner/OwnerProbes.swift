@@ -10,7 +10,6 @@ internal import Supervision
 final class OwnerProbes {
     private struct Round {
         let origin: ProbeOrigin
-        let link: UInt32
         let names: [IPAddress: ResourceName]
         let since: Instant
     }
@@ -36,12 +35,7 @@ final class OwnerProbes {
                 let start: Instant = addresses.network.prober.probe(names.keys.sorted(), for: .takeover, from: origin)
             else { return nil }
             let end: Instant = ends[link.index] ?? start
-            return Round(
-                origin: origin,
-                link: link.index,
-                names: names,
-                since: start - end < Probe.longestRoundGap ? end : start
-            )
+            return Round(origin: origin, names: names, since: start - end < Probe.longestRoundGap ? end : start)
         }
         isWaiting = true
         let now: Instant = Clock.monotonic()
@@ -54,10 +48,9 @@ final class OwnerProbes {
         for round in rounds {
             let (verdicts, end): ([IPAddress: ProbeVerdict], Instant) = addresses.network.prober
                 .verdicts(on: Array(round.names.keys), for: .takeover, from: round.origin, since: round.since)
-            ends[round.link] = end
-            let unproven: [IPAddress] = addresses.network.prober.unproven(Array(round.names.keys), from: round.origin)
-            result.unproven.formUnion(unproven.compactMap { round.names[$0] })
+            ends[round.origin.link.index] = end
             for (address, name) in round.names {
+                if !addresses.network.prober.isProven(address, from: round.origin) { result.unproven.insert(name) }
                 let isHeld: Bool = addresses.held[name].map(addresses.isActive) == true
                 result.answers[name] = verdicts[address]?.showsRival(isHeld: isHeld)
             }

@@ -36,7 +36,7 @@ struct StorageHandoverTests {
         ]
         state.assignments["db"] = Assignment(node: n1, incarnation: 1, epoch: 1)
         state.assignments["ip"] = Assignment(node: n2, incarnation: 1, epoch: 2)
-        func able() -> [NodeID] { [n1, n2].filter { UnfencedUnits.on($0, in: state, rules: AddressRules()).isEmpty } }
+        func able() -> [NodeID] { [n1, n2].filter { AddressRules().unfencedUnits(on: $0, in: state).isEmpty } }
         #expect(able() == [n1, n2])
         state.configuration.fenceDevices = []
         #expect(able() == [])

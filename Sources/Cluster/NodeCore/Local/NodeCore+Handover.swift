@@ -2,6 +2,7 @@ import ClusterModel
 import Consensus
 import Placement
 import Primitives
+import Recovery
 import ReplicatedState
 import Timing
 
@@ -19,7 +20,7 @@ extension NodeCore {
     /// Whether this is one of two voters, and the other could take over.
     private var isPeerFit: Bool {
         let voters: [NodeID] = consensus.voters
-        return voters.count == 2 && voters.contains(id) && UnfencedUnits.on(id, in: state, rules: addressRules).isEmpty
+        return voters.count == 2 && voters.contains(id) && addressRules.unfencedUnits(on: id, in: state).isEmpty
             && voters.contains {
                 consensus.peer($0)?.wantsLease == true && isHeard($0) && state.acceptsResources($0)
             }

@@ -4,6 +4,7 @@ import LoadBalancerModel
 import NodeCore
 import Placement
 import Primitives
+import Recovery
 import ReplicatedState
 import RequestCore
 
@@ -102,7 +103,7 @@ struct ClusterFindings {
         guard configuration.nodes.count(where: \.role.runsResources) > 1 else { return [] }
         let lacksClaims: Bool = configuration.pair != nil && configuration.properties.lastNodeServes != true
         return configuration.nodes.compactMap { node in
-            let stuck: [ResourceName] = UnfencedUnits.on(node.id, in: core.state, rules: core.addressRules)
+            let stuck: [ResourceName] = core.addressRules.unfencedUnits(on: node.id, in: core.state)
             if stuck.isEmpty { return nil }
             let text: String = "\(stuck.sorted().listed()) could not fail over from \(node.name)"
             let remedy: String? =

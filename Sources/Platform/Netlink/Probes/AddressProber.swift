@@ -84,9 +84,9 @@ public final class AddressProber: Sendable {
         use(origin.link) { ($0.evidence.verdicts(on: addresses, purpose, since: since, now: $1), $1) }
     }
 
-    /// Those of some addresses for which `LinkEvidence.isProven` is false.
-    public func unproven(_ addresses: [IPAddress], from origin: ProbeOrigin) -> [IPAddress] {
-        channels.withLock { all in addresses.filter { all[origin.link.index]?.evidence.isProven($0) != true } }
+    /// See `LinkEvidence.isProven`.
+    public func isProven(_ address: IPAddress, from origin: ProbeOrigin) -> Bool {
+        channels.withLock { $0[origin.link.index]?.evidence.isProven(address) == true }
     }
 
     /// Records that this node has started an address.

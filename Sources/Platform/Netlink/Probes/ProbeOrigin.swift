@@ -3,7 +3,8 @@ internal import ProbeEvidence
 
 /// An Ethernet link and the addresses from which this node probes on it.
 public struct ProbeOrigin: Sendable {
-    let link: Link
+    /// The link that carries the probes.
+    public let link: Link
     /// A node with two interfaces in one network may answer its own probes.
     let ownHosts: Set<HardwareAddress>
     private let sources: [InterfaceAddress]
