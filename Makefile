@@ -97,6 +97,14 @@ drill drill-prove: ground $(if $(HAVEN_BIN),,build)
 	  --sites '$(SITES)' --events '$(EVENTS)' $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS)) \
 	  $(if $(RESULTS),--results '$(RESULTS)') $(if $(RECORD),--record)
 
+# Compares the forecast for a standby with a real failover, for common resource agents and defects. Needs root; the same
+# command resumes. Takes SITES, EVENTS, JOBS, RESULTS and HAVEN_BIN. See docs/internals/drill.md.
+.PHONY: drill-standby
+drill-standby: ground $(if $(HAVEN_BIN),,build)
+	@.ci/system-packages takeover standby
+	HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" Tests/Takeover/run-drill --standby --sites '$(SITES)' --events '$(EVENTS)' \
+	  $(if $(JOBS),--jobs $(JOBS)) $(if $(RESULTS),--results '$(RESULTS)')
+
 # Measures eight everyday events under keepalived, Pacemaker and Haven, and writes the table in README.md. Needs root and
 # an idle host; the same command resumes. RECORD=1 measures the old stacks again too. Takes HAVEN_BIN.
 .PHONY: comparison

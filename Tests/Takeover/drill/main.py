@@ -14,10 +14,11 @@ from pathlib import Path
 from endure.lab import INTERRUPTED, SetupError, find_programs
 
 from . import comparison, plan
-from .campaign import Campaign
+from .campaign import Campaign, haven_version
 from .proof import PLANTED, prove
 from .results import table
 from .sites import SITES, Site
+from .standby import campaign as standby
 
 # A sample is interrupted after this time, which leaves two of its 20 minutes to remove the labs.
 SAMPLE_SECONDS: int = 18 * 60
@@ -41,6 +42,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--prove", action="store_true", help="show that each kind of harm is noticed")
     parser.add_argument("--compare", action="store_true", help="measure the everyday events for the README's table")
     parser.add_argument("--table", action="store_true", help="only write that table, from the stored results")
+    parser.add_argument("--standby", action="store_true", help="compare forecasts with failovers; events are defects")
     options = parser.parse_args()
     if options.jobs < 1:
         parser.error("--jobs must be at least 1")
@@ -72,7 +74,28 @@ def run_proof(campaign: Campaign) -> bool:
         return all(list(pool.map(on_site, (site for site in SITES if site.name in PLANTED))))
 
 
+def prepare_labs() -> None:
+    if os.geteuid() != 0:
+        raise SetupError("the labs need root")
+    find_programs()
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGALRM):
+        signal.signal(number, lambda *_: INTERRUPTED.set())
+
+
+def run_standby(options: argparse.Namespace) -> int:
+    cells = standby.select(options.sites, options.events)
+    if options.list:
+        print(*cells, sep="\n")
+        return 0
+    prepare_labs()
+    directory = options.results.resolve() / "standby"
+    directory.mkdir(parents=True, exist_ok=True)
+    return standby.run(cells, haven_version(), options.jobs, directory)
+
+
 def run(options: argparse.Namespace) -> int:
+    if options.standby:
+        return run_standby(options)
     if options.table:
         print(comparison.publish())
         return 0
@@ -81,12 +104,8 @@ def run(options: argparse.Namespace) -> int:
     if options.list:
         print(*(cell.name for cell in cells), sep="\n")
         return 0
-    if os.geteuid() != 0:
-        raise SetupError("the labs need root")
-    find_programs()
+    prepare_labs()
     campaign = Campaign(options.results.resolve(), options.record)
-    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGALRM):
-        signal.signal(number, lambda *_: INTERRUPTED.set())
     if options.compare:
         comparison.measure(campaign, options.jobs, options.record)
         print(comparison.publish())

@@ -11,9 +11,32 @@ from .harm import Harm, compare, longest_outage, time_with_two_owners, time_with
 from .prediction import has_continued, scenario
 from .results import Results, table
 from .sites import SITES
+from .standby import campaign as standby
+from .standby.outcome import Outcome
+from .standby.outcome import table as standby_table
 
 CONTROLLERS, PAIR = SITES[0], SITES[-1]
 CELL = plan.select(PAIR, ["power/off@holder"])[0]
+
+
+class StandbyTests(unittest.TestCase):
+    def test_each_missed_target_fails_the_run(self) -> None:
+        good = {f"named{n}": Outcome(objection="no disk") for n in range(9)}
+        good |= {"doubt": Outcome(doubt="differs"), "healthy": Outcome(has_served=True, doubt="differs")}
+        self.assertEqual(standby_table(good)[1], 0)
+        for bad in (
+            Outcome(),
+            Outcome(doubt="differs"),
+            Outcome(has_served=True, warning="HAVEN WARNING"),
+            Outcome(has_served=True, changes="/var/log/app"),
+        ):
+            self.assertEqual(standby_table(good | {"bad": bad})[1], 1, bad)
+        self.assertEqual(standby_table(good | {"broken": Outcome(error="no lab")})[1], 2)
+
+    def test_an_unknown_name_is_refused(self) -> None:
+        self.assertEqual(list(standby.select(["nginx"], ["route"])), ["nginx/route"])
+        with self.assertRaisesRegex(SetupError, "there is no defect rout;"):
+            standby.select([], ["rout"])
 
 
 class ComparisonTests(unittest.TestCase):

@@ -1,0 +1,1 @@
+"""Compares the forecast for a pair's standby with a real failover; see docs/internals/drill.md."""
