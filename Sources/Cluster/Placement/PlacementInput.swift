@@ -30,6 +30,8 @@ public struct PlacementInput: Hashable, Codable, Sendable {
     public var readiness: [NodeID: NodeReadiness]?
     /// The leader's holds, without their ends; nil for none.
     public var holds: Set<Hold>?
+    /// What has happened to the nodes that count as `keepsOnly` during their grace; nil for none.
+    public var spared: [NodeID: NodeUnavailability]?
 
     /// Describes a situation.
     public init(

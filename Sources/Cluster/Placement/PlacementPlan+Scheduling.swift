@@ -149,6 +149,7 @@ extension PlacementPlan {
         case .available: return standby
         case .keepsOnly:
             if input.current[resource]?.node == node.id { return standby }
+            if let why: NodeUnavailability = input.spared?[node.id] { return standby + [.unavailable(why)] }
             return standby + [input.configuration.isInMaintenance(node.id) ? .maintenance : .takesNothingNew]
         case .unavailable(let why): return standby + [.unavailable(why)]
         }

@@ -37,6 +37,9 @@ extension RecoveryCore {
                 input.current[unit] = stays ? CurrentPlace(node: node, active: true) : nil
             }
             if kept.isEmpty { continue }
+            if case .unavailable(let reason) = availability {
+                input.spared = (input.spared ?? [:]).merging([node: reason]) { $1 }
+            }
             input.nodes[node] = .keepsOnly
             sparedNodes.insert(node)
             round.spared.formUnion(kept)

@@ -77,6 +77,7 @@ struct FailoverAnalysis {
             drafts[index].summary.fenceStartedAt = event.time
         } else {
             drafts[index].summary.fenceVerifiedAt = event.time
+            drafts[index].summary.isFenceConfirmed = event.isConfirmation
         }
     }
 

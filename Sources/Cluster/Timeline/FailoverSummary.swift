@@ -41,8 +41,10 @@ public struct FailoverSummary: Hashable, Codable, Sendable {
     public var vipAnsweringAt: Int64?
     /// When the fence was ordered; nil without a fence.
     public var fenceStartedAt: Int64?
-    /// When the node was verified off.
+    /// When the node was verified off, or confirmed to be off.
     public var fenceVerifiedAt: Int64?
+    /// Whether an operator has confirmed that; nil for no.
+    public var isFenceConfirmed: Bool?
     /// When all resources ran again and the fence, if any, was verified; nil until then.
     public var completedAt: Int64?
     /// The resources that had to be recovered.

@@ -92,6 +92,8 @@ public struct TimelineEvent: Hashable, Codable, Sendable {
     public var problem: Problem?
     /// The severity of the server failure or problem that it ends.
     public var ends: Severity?
+    /// Whether a fence has ended by an operator's word, which no device has verified; nil for no.
+    public var isConfirmation: Bool?
 
     /// Whether its cause is a change of membership or quorum, which has an alert of its own.
     public var followsMembership: Bool { cause.map { EventSubject(id: $0).category == .cluster } ?? false }

@@ -1,8 +1,11 @@
 import ClusterModel
+import NodeCore
+import Placement
 import Primitives
 import ReplicatedState
-import Simulation
 import Testing
+
+@testable import Simulation
 
 /// Short disturbances cost no node, and real losses are still recovered in time.
 @Suite
@@ -24,6 +27,17 @@ struct GraceTests {
         try site.heal(after: 0)
         #expect(site.cluster.fences == 0 && site.cluster.unfinished == nil)
         #expect(site.stopped == ["app", "vip"])
+    }
+
+    @Test
+    func `The loss of a node is the reason for a failover during its grace`() throws {
+        var site = try Site()
+        site.isolateHolder()
+        _ = try site.takeover(of: "vip")
+        let plan = try #require(site.cluster.leadingHost?.agent?.core.plan)
+        let change = plan.change(of: "vip", from: site.holder, to: plan.node(of: "vip"))
+        #expect(plan.node(of: "solo") == site.holder)
+        #expect(change.kind == .failedOver && change.cause == "n\(site.holder.rawValue) is lost")
     }
 
     @Test(

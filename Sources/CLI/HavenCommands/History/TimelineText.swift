@@ -76,6 +76,7 @@ enum TimelineText {
             }
         }
         let silence: String = failover.lastHeardAt.map { " after \(span(failover.detectedAt, $0)) of silence" } ?? ""
+        let proof: String = failover.isFenceConfirmed == true ? "confirmed off" : "fence verified"
         let isUnverified: Bool = failover.fenceStartedAt != nil && failover.fenceVerifiedAt == nil
         let resources: [String] = failover.resources.map { recovery in
             recovery.node.map { "\(recovery.resource) on \($0)" } ?? "\(recovery.resource) not recovered"
@@ -85,7 +86,7 @@ enum TimelineText {
             "detected \(clock(failover.detectedAt))\(silence)",
             phase("new leader", failover.leaderElectedAt),
             phase("VIP answered", failover.vipAnsweringAt),
-            isUnverified ? "fence not verified" : phase("fence verified", failover.fenceVerifiedAt),
+            isUnverified ? "fence not verified" : phase(proof, failover.fenceVerifiedAt),
             resources.isEmpty ? nil : phase("complete", failover.completedAt),
             resources.isEmpty ? nil : resources.joined(separator: ", "),
         ]

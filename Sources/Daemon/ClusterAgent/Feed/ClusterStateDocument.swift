@@ -58,6 +58,7 @@ struct ClusterStateDocument: Encodable {
 
     struct Scenario: Encodable {
         let kind: String
+        let subject: String
         let title: String
         let continues: Bool
         let note: String?
@@ -172,6 +173,7 @@ extension ClusterStateDocument.Device {
 extension ClusterStateDocument.Scenario {
     fileprivate init(_ view: SurvivalView.Scenario, mask: ParameterMask) {
         (kind, title, continues, note) = (view.kind.rawValue, mask(view.title), view.continues, view.note)
+        subject = mask(view.subject)
         gaps = view.gaps.map {
             .init(services: $0.summary, cause: $0.cause.rawValue, reason: mask($0.reason), remedy: $0.remedy)
         }

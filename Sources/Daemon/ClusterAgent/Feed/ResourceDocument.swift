@@ -33,6 +33,7 @@ struct ResourceDocument: Encodable {
     let group: ResourceName?
     let clone: ResourceName?
     let isPromoted: Bool?
+    let isUnconfirmed: Bool?
     let failures: [Failure]
     let why: Why?
 
@@ -47,6 +48,7 @@ struct ResourceDocument: Encodable {
         group = view.group
         clone = view.copy?.clone
         isPromoted = view.copy?.isRole == true ? true : nil
+        isUnconfirmed = view.isUnconfirmed
         failures = view.failures.map { Failure(node: $0.node, count: $0.count, reason: mask($0.reason)) }
         why = placement.map { placement in
             // A term can quote a virtual IP's address or interface; the other texts contain only names.

@@ -31,6 +31,7 @@ struct TimelineDocument: Encodable {
         let vipAnsweringAt: Int64?
         let fenceStartedAt: Int64?
         let fenceVerifiedAt: Int64?
+        let isFenceConfirmed: Bool?
         let completedAt: Int64?
         let resources: [Recovery]
     }
@@ -76,6 +77,7 @@ struct TimelineDocument: Encodable {
                 vipAnsweringAt: failover.vipAnsweringAt,
                 fenceStartedAt: failover.fenceStartedAt,
                 fenceVerifiedAt: failover.fenceVerifiedAt,
+                isFenceConfirmed: failover.isFenceConfirmed,
                 completedAt: failover.completedAt,
                 resources: failover.resources.map {
                     Recovery(resource: $0.resource, node: $0.node, startedAt: $0.startedAt)

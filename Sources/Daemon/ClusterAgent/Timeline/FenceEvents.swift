@@ -30,7 +30,11 @@ struct FenceEvents {
         return ended("\(name) was fenced\(proof)")
     }
 
-    func confirmed(by actor: String) -> TimelineEvent { ended("\(actor) confirmed that \(name) is off") }
+    func confirmed(by actor: String) -> TimelineEvent {
+        var event: TimelineEvent = ended("\(actor) confirmed that \(name) is off")
+        event.isConfirmation = true
+        return event
+    }
 
     func failed(attempt: String, reason: String) -> TimelineEvent {
         // A subject of their own, so that repeated failures do not displace earlier fences.

@@ -100,18 +100,50 @@ function failoverFigure(timeline, now) {
 function survivalView({ cluster }) {
   if (!cluster?.survival) return null;
   const reported = findingsOf(cluster).filter(({ code }) => code === 'no-failover').map(({ subject }) => subject);
-  const rows = selected(cluster.survival.map((scenario) => ({
+  const rows = joinedScenarios(selected(cluster.survival.map((scenario) => ({
     scenario,
     level: scenario.continues ? 'ok' : reported.includes(scenario.title) ? 'warning' : 'idle',
     terms: [scenario.title, ...scenario.gaps.map((gap) => gap.services)],
-  }))).sort((a, b) => a.scenario.continues - b.scenario.continues);
+  })))).sort((a, b) => (b.level === 'warning') - (a.level === 'warning'));
+  const single = rows.filter(({ scenario }) => scenario.kind !== 'all-but-one');
+  const multiple = rows.filter(({ scenario }) => scenario.kind === 'all-but-one');
   const survived = cluster.survival.filter((scenario) => scenario.continues).length;
   return [
     heading('Failover check', `service continues in ${survived} of ${plural(cluster.survival.length, 'scenario')}`),
     h('div.list', { key: 'list' },
       rows.length === 0 && emptyNote(cluster.survival.length, 'scenarios'),
-      bounded('survival', rows, 6, scenarioRow)),
+      bounded('survival', single, 6, scenarioRow),
+      multiple.length > 0 && disclosure('multiple failures', {
+        className: 'consequences',
+        isForcedOpen: single.length === 0,
+        row: h('span', null, 'Loss of several nodes at once'),
+        panel: () => multiple.map(scenarioRow),
+      })),
   ];
+}
+
+/** Joins the rows that differ only in their node; the texts of a joined row say NODE in its place. */
+function joinedScenarios(rows) {
+  const groups = new Map();
+  for (const row of rows) {
+    const { kind, subject, note: condition, gaps } = row.scenario;
+    const general = (text) => text?.split(/([\w-]+(?:\.[\w-]+)*)/).map((word) => word === subject ? 'NODE' : word).join('');
+    const common = {
+      note: general(condition),
+      gaps: gaps.map((gap) => ({ ...gap, reason: general(gap.reason), remedy: general(gap.remedy) })),
+    };
+    const key = JSON.stringify([kind, row.level, common]);
+    if (!groups.has(key)) groups.set(key, { row, common, subjects: [] });
+    groups.get(key).subjects.push(subject);
+  }
+  return [...groups.values()].map(({ row, common, subjects }) => {
+    if (subjects.length === 1) return row;
+    const { title, kind, subject } = row.scenario;
+    const at = kind === 'node-with-bmc' ? 0 : title.lastIndexOf(subject);
+    const names = `${subjects.slice(0, -1).join(', ')} or ${subjects.at(-1)}`;
+    const joined = title.slice(0, at) + names + title.slice(at + subject.length);
+    return { ...row, scenario: { ...row.scenario, ...common, title: joined } };
+  });
 }
 
 function scenarioRow({ scenario: { title, continues, note: condition, gaps }, level }) {

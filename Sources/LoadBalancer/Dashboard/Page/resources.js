@@ -12,6 +12,7 @@ const RESOURCE_STATES = new Map([
 const isCloneInstance = (resource) => Boolean(resource.clone) && !resource.isPromoted;
 
 function resourceState(resource) {
+  if (resource.isUnconfirmed) return { level: 'critical', text: 'UNKNOWN (may still run)' };
   if (resource.state === 'stopped' && !resource.enabled) return { level: 'idle', text: 'Stopped (disabled)' };
   return lookUpState(RESOURCE_STATES, resource.state);
 }
@@ -21,11 +22,14 @@ function cloneState(members) {
   const instances = members.filter(isCloneInstance);
   const started = instances.filter((each) => each.state === 'started').length;
   const worst = (resources) => worstLevel(resources.map((each) => resourceState(each).level));
-  if (started === 0 && members.every((each) => !each.enabled)) return resourceState(members[0]);
+  const unconfirmed = members.filter((each) => each.isUnconfirmed);
+  if (started === 0 && members.every((each) => !each.enabled)) return resourceState(unconfirmed[0] ?? members[0]);
   const roles = members.filter((each) => each.isPromoted);
+  if (roles.some((each) => each.isUnconfirmed)) return { level: 'critical', text: 'UNKNOWN (may still be promoted)' };
   if (worst(roles) === 'critical') return { level: 'critical', text: 'Not promoted' };
   const level = worst(members) === 'critical' && started > 0 ? 'warning' : worst(members);
-  return { level, text: `${started} of ${instances.length} started` };
+  const doubt = unconfirmed.length > 0 ? `, ${unconfirmed.length} unknown` : '';
+  return { level, text: `${started} of ${instances.length} started${doubt}` };
 }
 
 /** One row for each resource, and one for all instances of a clone. */

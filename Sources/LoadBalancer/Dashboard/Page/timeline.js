@@ -3,6 +3,7 @@
 /** The phases that apply to a failover. One without an `end` has not ended. They may overlap. */
 function failoverPhases(failover) {
   const { lastHeardAt, detectedAt, leaderElectedAt, vipAnsweringAt, fenceStartedAt, fenceVerifiedAt } = failover;
+  const fenceTitle = failover.isFenceConfirmed ? 'Confirmed off' : 'Fence verified';
   const starts = failover.resources.map((each) => each.startedAt);
   const recoveredAt = starts.some(isAbsent) ? undefined : Math.max(...starts);
   return [
@@ -10,7 +11,7 @@ function failoverPhases(failover) {
     leaderElectedAt && { kind: 'election', title: 'New leader', start: detectedAt, end: leaderElectedAt },
     vipAnsweringAt && { kind: 'vip', title: 'VIP answers', start: detectedAt, end: vipAnsweringAt },
     (fenceStartedAt || fenceVerifiedAt) &&
-      { kind: 'fence', title: 'Fence verified', start: fenceStartedAt ?? detectedAt, end: fenceVerifiedAt },
+      { kind: 'fence', title: fenceTitle, start: fenceStartedAt ?? detectedAt, end: fenceVerifiedAt },
     starts.length > 0 && recoveredAt !== (vipAnsweringAt ?? null) &&
       { kind: 'recovery', title: 'All started', start: detectedAt, end: recoveredAt },
   ].filter(Boolean);

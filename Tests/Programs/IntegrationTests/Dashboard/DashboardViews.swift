@@ -16,6 +16,8 @@ struct DashboardViews {
         try namesWrapAtSeparators()
         try eventsFoldUnderTheirCause()
         try problemsShowCauseAndRemedy()
+        try doubtsAreNotShownAsFacts()
+        try equalForecastsAreJoined()
     }
 
     private func listenerIncludesItsPools() throws {
@@ -85,6 +87,39 @@ struct DashboardViews {
             """
         )
         #expect(text.contains("not served Cause <b>no key</b> Remedy load it not ready: no proxy Remedy install it"))
+    }
+
+    private func doubtsAreNotShownAsFacts() throws {
+        let text = try run(
+            """
+            const resource = { name: 'db', state: 'blocked', isUnconfirmed: true, enabled: true, failures: [] };
+            const failover = { detectedAt: 1, fenceVerifiedAt: 2, isFenceConfirmed: true, resources: [] };
+            return draw(resourcesView({ cluster: { ...client.cluster.data, resources: [resource] } })) +
+              draw(failoverView(failover, 3));
+            """
+        )
+        #expect(text.contains("UNKNOWN (may still run)") && text.contains("Confirmed off"), "\(text)")
+        #expect(!text.contains("Stopped") && !text.contains("verified"), "\(text)")
+    }
+
+    private func equalForecastsAreJoined() throws {
+        let text = try run(
+            """
+            const row = (kind, subject, title, reason) => ({
+              kind, subject, title, continues: !reason, gaps: reason ? [{ services: 'db', reason }] : [],
+            });
+            const survival = ['n1', 'n2', 'n10'].flatMap((node) => [
+              row('node', node, node, node === 'n10' && 'it is pinned'),
+              row('node-with-bmc', node, `${node} with its BMC`, `${node} cannot be fenced`),
+              row('all-but-one', node, `all nodes but ${node}`, 'no quorum'),
+            ]);
+            return draw(survivalView({ cluster: { ...client.cluster.data, survival } }));
+            """
+        )
+        for part in ["Loss of n1 or n2 continues", "n1, n2 or n10 with its BMC", "NODE cannot", "Loss of n10 Ends"] {
+            #expect(text.contains(part), "\(text)")
+        }
+        #expect(text.contains("several nodes") && !text.contains("no quorum"), "\(text)")
     }
 
     @discardableResult
