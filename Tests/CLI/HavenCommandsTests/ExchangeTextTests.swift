@@ -14,6 +14,8 @@ struct ExchangeTextTests {
                 Seen by controller1
                   horizon: cookies V 12, N 3; in responses N 12, I 3
                     answered or cut by the proxy: servers-down 4, server-timeout 2
+                      the servers are silent for timeout-server; if they need longer: haven lb listener set horizon \
+                timeout-server=TIME
                     controller1: cookie 12, noCookie 3, 2 retried; not served: server-timeout 2
                     controller2: never picked
                   2026-11-22 18:04:05 UTC controller1 192.0.2.7:4711 200 cookie VN 0/11/12 ms

@@ -14,6 +14,7 @@ struct RuleCommandTests {
 
     init() {
         for line in [
+            "resource create VIP IPaddr2 ip=10.0.0.9 cidr_netmask=24",
             "lb pool create api mode=http default-server='check inter 1s'", "lb server add api s1 10.0.0.1:80 fall 5",
             "lb listener create web bind=10.0.0.9:80 mode=http default_backend=api",
         ] {

@@ -58,6 +58,19 @@ struct ErrorWatchTests {
         )
     }
 
+    @Test(arguments: [("queue-timeout", 8, "maxconn"), ("queue-timeout", 2, "logs"), ("client-timeout", 50, "logs")])
+    func `The remedy fits the reason of most failures`(reason: String, count: Int, remedy: String) {
+        var (watch, status, figures) = (ErrorWatch(), ListenerStatus(name: "api"), ListenerFigures())
+        status.servers = [ServerReport(name: "a", status: .up, node: .available, since: 0, lastCheck: nil)]
+        var findings: [Finding] = []
+        for second in 0..<30 {
+            figures.pool = TrafficFigures(requests: Int64(second) * 10, errors: Int64(second) * 10)
+            (status.figures, status.answers) = (figures, ["queue-full": 1000, reason: UInt64(second * count)])
+            findings = watch.judge([PlannedListener(listener)], [status], now: .zero + .seconds(second))
+        }
+        #expect(findings.map { $0.remedy?.contains(remedy) } == [true])
+    }
+
     @Test
     func `A burst, a few errors and a small share are no problem`() {
         #expect(changes { second, _ in (1000, (20...24).contains(second) ? 1000 : 0) } == [])

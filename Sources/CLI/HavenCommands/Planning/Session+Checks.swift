@@ -11,6 +11,7 @@ extension Session {
         force: Bool
     ) throws(CommandFailure) -> AdminResponse {
         let commit: AdminRequest = .edit(edit, expected: expected)
+        if !force, !isStaged { try EditWarnings(edit, self)?.confirm() }
         if force || !edit.needsChecks { return try answer(to: commit) }
         let response: AdminResponse = try answer(to: .checkedEdit(edit, expected: expected, dryRun: false))
         guard case .failed(let failure) = response, failure.kind == .malformed || failure.isUnchecked == true else {

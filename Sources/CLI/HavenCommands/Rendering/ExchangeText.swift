@@ -20,6 +20,12 @@ enum ExchangeText {
         }
         var lines = [head]
         if let answers = listener.answers { lines.append("    answered or cut by the proxy: \(counts(answers))") }
+        for reason in ["client-timeout", "tunnel-timeout", "server-timeout", "queue-timeout", "queue-full"]
+        where listener.answers?[reason] != nil {
+            if let advice = AnswerAdvice(reason: reason, listener: listener.name) {
+                lines.append("      \(advice.cause); \(advice.remedy)")
+            }
+        }
         if let causes = listener.failedHandshakes {
             lines.append("    recent failed TLS handshakes of clients: \(counts(causes))")
         }

@@ -36,7 +36,8 @@ enum FencingText {
         }
         let took = view.took.map { " in \($0)" } ?? ""
         let proof: String = view.identified.map { "; the system UUID matches \($0.joined(separator: ", "))" } ?? ""
-        return "\(view.device): ok\(took); \(nodes.joined(separator: ", "))\(proof)"
+        let powers: String = nodes.isEmpty ? "it covers no node; set its pcmk_host_list" : nodes.joined(separator: ", ")
+        return "\(view.device): ok\(took); \(powers)\(proof)"
     }
 
     /// By which level a node could be powered off.
