@@ -324,11 +324,14 @@ targets += group(
         pure("OCF", ["ClusterModel", "FaultInjection", "Primitives", "ReplicatedState", "XML"]),
         // Between the executor's operations and OCF calls, for the runner and the simulator.
         pure("OCFOperations", ["ClusterModel", "OCF", "Recovery"]),
+        // Compares what a standby has with what the holder of a resource has.
+        pure("StandbyChecks", ["ClusterModel", "Primitives", "ReplicatedState"]),
         shell(
             "ResourceRunner",
             [
                 "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "OCFOperations",
                 "Primitives", "ProbeEvidence", "Processes", "Recovery", "Supervision", "Timing", "Readiness",
+                "ReplicatedState", "StandbyChecks",
             ]
         ),
         // Releases what a lease covered when the agent cannot.
@@ -339,12 +342,14 @@ targets += group(
                 "ReplicatedState", "Timing",
             ]
         ),
+        tests("StandbyChecksTests", ["ClusterModel", "Primitives", "ReplicatedState", "StandbyChecks"]),
         tests("OCFTests", ["ClusterModel", "OCF", "Primitives", "ReplicatedState"]),
         tests(
             "ResourceRunnerTests",
             [
                 "CLinux", "ClusterModel", "ConfigurationSchema", "LinuxIO", "Netlink", "OCF", "Primitives", "Processes",
                 "Recovery", "ReplicatedState", "ResourceRunner", "Supervision", "TestSupport", "Readiness",
+                "StandbyChecks",
             ]
         ),
         tests(
@@ -464,7 +469,7 @@ targets += group(
             "AdminAPI",
             [
                 "ClusterModel", "ConfigurationSchema", "LoadBalancerModel", "Placement", "Primitives",
-                "ReplicatedState", "RuleLanguage", "Timeline", "Balancing",
+                "ReplicatedState", "RuleLanguage", "Timeline", "Balancing", "StandbyChecks",
             ]
         ),
         // Their JSON form, and the admin socket.
@@ -493,7 +498,7 @@ targets += group(
                 "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState", "ResourceRunner",
                 "RuleLanguage", "RuntimeAPI", "SealedTransport", "Statistics", "Store", "Supervision", "Timeline",
                 "TransportCore", "XML", "NodeChecks", "Netlink", "CResolver", "RequestCore", "OCFOperations",
-                "ProbeEvidence", "ProgramLog", logging, "Readiness",
+                "ProbeEvidence", "ProgramLog", logging, "Readiness", "StandbyChecks",
             ]
         ),
         tests("RequestCoreTests", ["Primitives", "RequestCore"]),
@@ -513,7 +518,7 @@ targets += group(
                 "OCF", "Placement", "Primitives", "Processes", "ProxyControl", "Recovery", "ReplicatedState",
                 "ResourceRunner", "RuleLanguage", "RuntimeAPI", "Statistics", "Store", "TestSupport", "Timeline",
                 "TransportCore", "Alerting", "Supervision", "NodeChecks", "RequestCore", "ClusterConfig",
-                "ConfigurationSchema", logging, "Readiness",
+                "ConfigurationSchema", logging, "Readiness", "StandbyChecks",
             ]
         ),
     ]

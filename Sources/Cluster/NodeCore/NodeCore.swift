@@ -66,6 +66,8 @@ public struct NodeCore: Sendable {
     var absences: Absences = Absences()
     var fences: FenceRouter
     var systemUUIDs: SystemUUIDRecorder = SystemUUIDRecorder()
+    /// Whether a report has a reached port that may be missing from the log.
+    var areReachedPortsDue: Bool = false
 
     var disk: DiskWatch = DiskWatch()
     var handover: StorageHandover = StorageHandover()

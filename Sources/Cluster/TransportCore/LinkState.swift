@@ -51,6 +51,8 @@ public struct LinkFacts: Hashable, Sendable {
     public var roundTrip: Duration?
     /// Bytes of the largest IP packet that is known to pass.
     public var mtu: Int
+    /// Bytes of the next larger packet that is tried; nil while there is none, or no probe has passed.
+    public var failedMTU: Int?
     /// Whether it is a fallback link.
     public var isFallback: Bool
 }
@@ -72,6 +74,8 @@ extension TransportMachine {
                 lossOut: link.quality.lossOut,
                 roundTrip: link.quality.roundTrip,
                 mtu: PathProbe.sizes[link.path.confirmed] + overhead,
+                failedMTU: link.path.confirmed == 0
+                    ? nil : PathProbe.sizes.dropFirst(link.path.confirmed + 1).first.map { $0 + overhead },
                 isFallback: link.isFallback
             )
         }

@@ -97,6 +97,7 @@ extension ClusterState {
         case .adopt(let node, let incarnation, let decided, let units): adopt(units, by: node, incarnation, at: decided)
         case .liveReading(let reading): record(reading: reading)
         case .systemUUIDs(let uuids): systemUUIDs = uuids
+        case .portsReached(let ports): reachedPorts = ports.isEmpty ? nil : ports
         case .fenceHosts(let device, let decided, let hosts): setFenceHosts(hosts, of: device, at: decided)
         case .storeCertificate(let certificate): return store(certificate)
         case .removeCertificate(let path, let force): return removeCertificate(path, force: force)

@@ -82,6 +82,8 @@ public struct ClusterState: Hashable, Codable, Sendable {
     public var misreadings: [String: [NodeID]]?
     /// The DMI UUID that each node last reported, empty if it has none; nil until a node has one.
     public var systemUUIDs: [NodeID: String]?
+    /// The listeners' ports that nodes have reached; nil for none.
+    public var reachedPorts: [ReachedPort]?
     /// Replaced settings that a node with resources may still be using; nil for none.
     public var formerPolicy: FormerPolicy?
     /// The virtual IPs, by name, that their holders may serve without a lease until a fence; nil for none.

@@ -124,6 +124,8 @@ public enum Change: Hashable, Codable, Sendable {
     case liveReading(LiveReading)
     /// Replaces the DMI UUIDs of the nodes.
     case systemUUIDs([NodeID: String])
+    /// Replaces the list of the ports that nodes have reached.
+    case portsReached([ReachedPort])
     /// Closes a fence that no operator requested, because its node has returned.
     case fenceCancelled(node: NodeID, incarnation: Incarnation, reason: String)
     /// Records that every node with resources has applied that version of the configuration.
@@ -177,6 +179,7 @@ extension Change {
         case .liveReading: LiveReading.protocolLevel
         case .moveEnded(_, _?): StandingOrder.scoreLevel
         case .promotionBars: PromotionBar.protocolLevel
+        case .portsReached: ReachedPort.protocolLevel
         case .systemUUIDs: 5
         case .fenceCancelled, .policyAcknowledged, .refresh, .adoptFound, .stopAllLeavingResources: 4
         case .addresses, .drain, .restart, .adopt, .fenceHosts: 3

@@ -8,6 +8,8 @@ public enum InterfaceChoice {
         case noSuchInterface(String)
         /// No interface has an address whose subnet contains the virtual IP.
         case noSubnet(IPAddress)
+        /// An interface has an address in the virtual IP's subnet, but with a netmask that leaves the virtual IP out.
+        case narrowNetmask(IPAddress, interface: String, own: InterfaceAddress)
         /// The prefix length is longer than the address.
         case invalidPrefix(Int)
 
@@ -17,6 +19,8 @@ public enum InterfaceChoice {
             case .noSuchInterface(let name): "there is no network interface \"\(name)\" on this node"
             case .noSubnet(let address):
                 "no network interface of this node has an address in the subnet of \(address): set nic=NAME"
+            case .narrowNetmask(let address, let interface, let own):
+                "the subnet of \(own) on \(interface) does not include \(address): correct that netmask"
             case .invalidPrefix(let prefix): "cidr_netmask \(prefix) is longer than the address"
             }
         }
@@ -60,9 +64,24 @@ public enum InterfaceChoice {
             best = found
         }
         if best == nil, name != nil, let link = eligible.first { best = (link, UInt8(address.bits)) }
-        guard let best else { throw .noSubnet(address) }
+        guard let best else { throw lack(of: address, prefix: prefix, links: eligible, addresses: addresses) }
         let length = prefix.map { UInt8($0) } ?? best.prefix
         return (best.link, InterfaceAddress(address, prefix: length, link: best.link.index))
+    }
+
+    private static func lack(
+        of address: IPAddress,
+        prefix: Int?,
+        links: [Link],
+        addresses: [InterfaceAddress]
+    ) -> Failure {
+        let usual: Int = address.family == .v4 ? 24 : 64
+        let subnet: Int = prefix.flatMap { $0 < address.bits ? $0 : nil } ?? usual
+        for own in addresses where own.address != address && own.address.shares(prefix: subnet, with: address) {
+            guard let link: Link = links.first(where: { $0.index == own.link }) else { continue }
+            return .narrowNetmask(address, interface: link.name, own: own)
+        }
+        return .noSubnet(address)
     }
 
     private static func isBetter(

@@ -17,6 +17,21 @@ public struct RouteSocket: ~Copyable, Sendable {
         case alreadySo
     }
 
+    /// What the kernel would do with a packet.
+    public enum Route: Hashable, Sendable {
+        /// Deliver it to this host.
+        case local
+        /// Send it on; the gateway is nil for a destination on the link.
+        case unicast(gateway: IPAddress?)
+        /// Drop it, for lack of a route or by the reverse-path filter.
+        case unreachable
+    }
+
+    /// The errors by which a route query says that the packet is dropped.
+    private static let dropErrors: [Int32] = [ENETUNREACH, EHOSTUNREACH, EINVAL, EACCES, EXDEV]
+    /// The size of `rtmsg`, and the offset of its route type.
+    private static let routeHeader: (size: Int, type: Int) = (12, 7)
+
     /// Opens the socket in the calling thread's network namespace.
     public init() throws(SystemError) {
         socket = try NetlinkSocket(NETLINK_ROUTE)
@@ -72,26 +87,55 @@ public struct RouteSocket: ~Copyable, Sendable {
 
     /// Whether the kernel delivers packets for an IPv6 address of a link to this host.
     public mutating func isLocal(ipv6 address: IPAddress, on link: UInt32) throws(SystemError) -> Bool {
+        // The link selects the table if it belongs to a VRF.
+        try route(to: address, from: nil, [RTA_OIF.rawValue: link]) == .local
+    }
+
+    /// The route of a packet that this host sends, or that arrives on a link.
+    public mutating func route(
+        to destination: IPAddress,
+        from source: IPAddress,
+        arrivingOn link: UInt32? = nil
+    ) throws(SystemError) -> Route {
+        try route(to: destination, from: source, link.map { [RTA_IIF.rawValue: $0] } ?? [:])
+    }
+
+    private mutating func route(
+        to destination: IPAddress,
+        from source: IPAddress?,
+        _ links: [UInt32: UInt32]
+    ) throws(SystemError) -> Route {
         var message: NetlinkMessage = NetlinkMessage(
             type: UInt16(RTM_GETROUTE),
             flags: UInt16(NLM_F_REQUEST | NLM_F_ACK),
             sequence: socket.nextSequence()
         )
-        // `rtmsg`: the family and the destination's prefix length; a query leaves the rest zero.
-        message.append([UInt8(AF_INET6), UInt8(address.bits)] + [UInt8](repeating: 0, count: 10))
-        message.appendAttribute(Int(RTA_DST.rawValue), address.bytes)
-        // Selects the table if the link belongs to a VRF.
-        message.appendAttribute(Int(RTA_OIF.rawValue), link.nativeBytes)
-        var isLocal: Bool = false
+        // `rtmsg`: the family and both prefix lengths; a query leaves the rest zero.
+        let family: Int32 = destination.family == .v4 ? AF_INET : AF_INET6
+        message.append([UInt8(family), UInt8(destination.bits), UInt8(source?.bits ?? 0)])
+        message.append([UInt8](repeating: 0, count: Self.routeHeader.size - 3))
+        message.appendAttribute(Int(RTA_DST.rawValue), destination.bytes)
+        if let source { message.appendAttribute(Int(RTA_SRC.rawValue), source.bytes) }
+        for (type, link) in links { message.appendAttribute(Int(type), link.nativeBytes) }
+        var result: Route = .unreachable
         do throws(SystemError) {
-            try socket.exchange(message, subject: "route to \(address)") { answer in
-                let routeType: UInt8? = answer.body.dropFirst(7).first
-                if answer.type == UInt16(RTM_NEWROUTE) { isLocal = routeType == UInt8(RTN_LOCAL) }
+            try socket.exchange(message, subject: "route to \(destination)") { answer in
+                if answer.type == UInt16(RTM_NEWROUTE) { result = Self.route(parsing: answer.body) }
             }
         } catch {
-            guard error.code == ENETUNREACH else { throw error }
+            guard Self.dropErrors.contains(error.code) else { throw error }
         }
-        return isLocal
+        return result
+    }
+
+    private static func route(parsing body: ArraySlice<UInt8>) -> Route {
+        let type: UInt8? = body.dropFirst(routeHeader.type).first
+        guard type == UInt8(RTN_UNICAST) else { return type == UInt8(RTN_LOCAL) ? .local : .unreachable }
+        var reader: NativeReader = NativeReader(body.dropFirst(routeHeader.size))
+        while let (type, value) = reader.nextAttribute() {
+            if type == Int(RTA_GATEWAY.rawValue) { return .unicast(gateway: IPAddress(bytes: Array(value))) }
+        }
+        return .unicast(gateway: nil)
     }
 
     private mutating func change(

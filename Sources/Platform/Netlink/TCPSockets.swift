@@ -12,6 +12,8 @@ public struct TCPSockets: ~Copyable, Sendable {
         public let local: Endpoint
         /// The other end.
         public let remote: Endpoint
+        /// As in the links of /proc/PID/fd.
+        public let inode: UInt32
         /// Of a listening socket, the connections that wait to be accepted.
         fileprivate let queued: Int
         fileprivate let family: UInt8
@@ -54,15 +56,17 @@ public struct TCPSockets: ~Copyable, Sendable {
 
     /// Where sockets listen that are bound to one of these addresses.
     public mutating func listening(at local: Set<IPAddress>) throws(SystemError) -> Set<Endpoint> {
-        Set(try list(Self.listenStates, local: local, remote: []).map(\.local))
+        Set(try listeners(at: local).map(\.local))
+    }
+
+    /// The listening sockets that are bound to one of these addresses.
+    public mutating func listeners(at local: Set<IPAddress>) throws(SystemError) -> [Entry] {
+        try list(Self.listenStates, local: local, remote: [])
     }
 
     /// The connections that wait to be accepted at each listening socket of these addresses.
     public mutating func backlogs(at local: Set<IPAddress>) throws(SystemError) -> [Endpoint: Int] {
-        Dictionary(
-            try list(Self.listenStates, local: local, remote: []).map { ($0.local, $0.queued) },
-            uniquingKeysWith: +
-        )
+        Dictionary(try listeners(at: local).map { ($0.local, $0.queued) }, uniquingKeysWith: +)
     }
 
     private mutating func list(
@@ -146,7 +150,10 @@ public struct TCPSockets: ~Copyable, Sendable {
         guard let local = endpoint(port: 0, address: 4), let remote = endpoint(port: 2, address: 20) else { return nil }
         // `idiag_rqueue` follows `idiag_expires`.
         _ = reader.take(4)
-        let queued: UInt32? = reader.read()
-        return Entry(local: local, remote: remote, queued: Int(queued ?? 0), family: family, identity: identity)
+        let queued: Int = Int(reader.read(UInt32.self) ?? 0)
+        // `idiag_inode` follows `idiag_wqueue` and `idiag_uid`.
+        _ = reader.take(8)
+        let inode: UInt32 = reader.read() ?? 0
+        return Entry(local: local, remote: remote, inode: inode, queued: queued, family: family, identity: identity)
     }
 }

@@ -31,7 +31,7 @@ enum KernelFiles {
         try entries(of: path).filter { $0.isDirectory && $0.name != "." && $0.name != ".." }.map(\.name)
     }
 
-    static func entries(of path: String) throws(SystemError) -> [(name: String, isDirectory: Bool)] {
+    static func entries(of path: String, limit: Int = .max) throws(SystemError) -> [(name: String, isDirectory: Bool)] {
         guard let directory: OpaquePointer = opendir(path) else {
             let code: Int32 = haven_errno()
             guard absence.contains(code) else { throw SystemError(call: "opendir", subject: path, code: code) }
@@ -39,7 +39,7 @@ enum KernelFiles {
         }
         defer { closedir(directory) }
         var result: [(name: String, isDirectory: Bool)] = []
-        while let entry: UnsafeMutablePointer<dirent> = readdir(directory) {
+        while result.count < limit, let entry: UnsafeMutablePointer<dirent> = readdir(directory) {
             let name: String = withUnsafePointer(to: &entry.pointee.d_name) { tuple in
                 tuple.withMemoryRebound(to: CChar.self, capacity: Int(NAME_MAX) + 1) { String(cString: $0) }
             }

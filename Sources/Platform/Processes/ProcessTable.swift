@@ -61,10 +61,7 @@ public struct ProcessFacts: Hashable, Sendable {
 public enum ProcessTable {
     /// Makes sure that /proc shows the pid namespace in which this process lives: the numbers in it are sent signals.
     public static func check() throws(SystemError) {
-        var target = [CChar](repeating: 0, count: 16)
-        let length = readlink("/proc/self", &target, target.count - 1)
-        let shown = length > 0 ? String(decoding: target[..<length].map { UInt8(bitPattern: $0) }, as: UTF8.self) : ""
-        guard shown == String(getpid()) else {
+        guard linkTarget(of: "/proc/self") == String(getpid()) else {
             throw SystemError(call: "read", subject: "/proc, which belongs to a different PID namespace", code: ESRCH)
         }
     }
@@ -126,6 +123,16 @@ public func readRegularFile(_ path: String, limit: Int) -> [UInt8]? {
 }
 
 /// The names in a directory, without any order and without those that begin with a dot; empty where it cannot be read.
-public func listDirectory(_ path: String) -> [String] {
-    ((try? KernelFiles.entries(of: path)) ?? []).map(\.name).filter { !$0.hasPrefix(".") }
+public func listDirectory(_ path: String) -> [String] { listDirectory(path, limit: .max) }
+
+/// Reads only `limit` entries, in no particular order.
+public func listDirectory(_ path: String, limit: Int) -> [String] {
+    ((try? KernelFiles.entries(of: path, limit: limit)) ?? []).map(\.name).filter { !$0.hasPrefix(".") }
+}
+
+/// Where a symbolic link points; nil for anything else.
+public func linkTarget(of path: String) -> String? {
+    var target: [CChar] = [CChar](repeating: 0, count: Int(PATH_MAX))
+    let length: Int = readlink(path, &target, target.count)
+    return length > 0 ? String(decoding: target[..<length].map { UInt8(bitPattern: $0) }, as: UTF8.self) : nil
 }

@@ -14,6 +14,18 @@ public struct UserIdentity: Hashable, Sendable {
 
     private static let mostGroups = 1024
 
+    /// The name of an account; nil if it has none.
+    public static func name(of user: uid_t) -> String? {
+        var entry: passwd = passwd()
+        var found: UnsafeMutablePointer<passwd>?
+        return withUnsafeTemporaryAllocation(of: CChar.self, capacity: 16_384) { buffer in
+            guard let start = buffer.baseAddress, getpwuid_r(user, &entry, start, buffer.count, &found) == 0,
+                found != nil
+            else { return nil }
+            return String(cString: entry.pw_name)
+        }
+    }
+
     /// Looks a user up in the system's databases.
     ///
     /// - Throws: ENOENT when there is no such user.

@@ -10,6 +10,8 @@ public struct OCFExitCode: RawRepresentable, Hashable, Sendable, CustomStringCon
     public static let success = OCFExitCode(rawValue: 0)
     /// The parameters do not work on this node.
     public static let invalidParameter = OCFExitCode(rawValue: 2)
+    /// The agent does not have the action.
+    public static let unimplemented: OCFExitCode = OCFExitCode(rawValue: 3)
     /// What the agent needs is not on this node.
     public static let notInstalled = OCFExitCode(rawValue: 5)
     /// The parameters are invalid on every node.

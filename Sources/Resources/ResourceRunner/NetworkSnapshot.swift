@@ -49,7 +49,7 @@ struct NetworkSnapshot {
             switch error {
             case .invalidPrefix: return .invalid(error.description)
             case .noSuchInterface: return .obstructed(error.description)
-            case .noSubnet:
+            case .noSubnet, .narrowNetmask:
                 // An interface that is down keeps its IPv4 addresses, and is the likelier cause.
                 let down: Link? = links.first { !$0.isUp && !covering(virtual.address, on: $0.index).isEmpty }
                 return .obstructed(down?.obstacle ?? error.description)
@@ -141,7 +141,7 @@ struct NetworkSnapshot {
     }
 
     /// The other addresses of a link whose subnets contain an address.
-    private func covering(_ address: IPAddress, on link: UInt32) -> [InterfaceAddress] {
+    func covering(_ address: IPAddress, on link: UInt32) -> [InterfaceAddress] {
         addresses.filter {
             $0.link == link && $0.address != address && $0.address.shares(prefix: Int($0.prefix), with: address)
         }

@@ -1,6 +1,8 @@
 internal import CLinux
 internal import Glibc
 internal import LinuxIO
+internal import Primitives
+internal import Processes
 
 /// Keeps a host's writes off the computer's file systems.
 ///
@@ -30,7 +32,7 @@ struct HostLayers {
         while umount2("/run/netns", Int32(MNT_DETACH)) == 0 {}
         // An overlay would keep showing a program that has been replaced while it runs.
         let programs: [String] = specification.programDirectories.filter { path in
-            !Self.others.contains(path) && Self.others.contains { MountTable.path(path, isWithin: $0) }
+            !Self.others.contains(path) && Self.others.contains { AbsolutePath.path(path, isWithin: $0) }
         }
         let shared: [String] = specification.sharedDirectories ?? []
         let direct: [String] = shared + programs
@@ -38,7 +40,7 @@ struct HostLayers {
         try makeReadOnly(except: Self.virtual + shared)
         for directory in Self.system { try overlay(directory, keeping: direct) }
         let mounts: [String] = MountTable(process: "self").entries.map(\.path)
-        for directory in Self.others where !shared.contains(where: { MountTable.path(directory, isWithin: $0) }) {
+        for directory in Self.others where !shared.contains(where: { AbsolutePath.path(directory, isWithin: $0) }) {
             try overlay(directory, keeping: mounts)
         }
     }
@@ -63,7 +65,7 @@ struct HostLayers {
     private func makeReadOnly(except writable: [String]) throws(LabError) {
         let kept: [Substring: Int] = ["nosuid": MS_NOSUID, "nodev": MS_NODEV, "noexec": MS_NOEXEC]
         for entry in MountTable(process: "self").entries
-        where !writable.contains(where: { MountTable.path(entry.path, isWithin: $0) }) {
+        where !writable.contains(where: { AbsolutePath.path(entry.path, isWithin: $0) }) {
             let flags: Int = entry.options.reduce(MS_REMOUNT | MS_BIND | MS_RDONLY) { $0 | (kept[$1] ?? 0) }
             do throws(LabError) {
                 try Self.mount(nil, at: entry.path, flags)

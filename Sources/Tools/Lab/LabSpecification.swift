@@ -1,4 +1,6 @@
 internal import FoundationEssentials
+internal import Primitives
+internal import Processes
 
 /// What a lab consists of; written down in its directory, so that every later command finds it.
 public struct LabSpecification: Codable, Hashable, Sendable {
@@ -72,7 +74,7 @@ public struct LabSpecification: Codable, Hashable, Sendable {
             throw .invalid("cannot share “\(directory)”: it is not a directory")
         }
         for own in HostLayers.system + HostLayers.virtual
-        where MountTable.path(path, isWithin: own) || MountTable.path(own, isWithin: path) {
+        where AbsolutePath.path(path, isWithin: own) || AbsolutePath.path(own, isWithin: path) {
             throw .invalid("cannot share “\(directory)”: each host has its own \(own); use a directory in /tmp")
         }
         sharedDirectories = (sharedDirectories ?? []) + [path]

@@ -2,6 +2,7 @@ import CLinux
 import FoundationEssentials
 import Lab
 import LinuxIO
+import Processes
 
 /// A cgroup that limits a proxy to a share of one processor, so that the proxy is the bottleneck and not its peers.
 final class CPUCap {

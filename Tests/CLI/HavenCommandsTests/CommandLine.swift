@@ -113,7 +113,8 @@ final class CommandLineHarness {
         case .nodeProgress: return .nodeProgress(NodeProgress(version: version))
         case .peerSessions: return .serverSessions([:])
         case .certificates: return .certificates([])
-        case .storeCertificate, .removeCertificate, .checkStarts: return .done(version: version, notes: [])
+        case .storeCertificate, .removeCertificate, .checkStarts, .observeStart:
+            return .done(version: version, notes: [])
         case .facts: return .facts(facts)
         case .reportPiece: return .reportPiece(.pending)
         case .history: return .history(HistoryView([exampleDecision().entry]))
@@ -210,7 +211,7 @@ final class CommandLineHarness {
                 )
             )
         case .validate(let device): .objections(device.parameters["bad"].map { ["no parameter \"bad\" (\($0))"] } ?? [])
-        case .check:
+        case .check, .setPower:
             .checks([
                 FenceCheckView(
                     device: "ipmi1",

@@ -36,8 +36,11 @@ struct FailoverTestTests {
         message: String
     ) {
         let harness = harness(victim: victim, hasDevice: hasDevice)
-        let result = harness.run("failover test --fault fence \(options)")
-        #expect(Int(result.code) == code && result.errors.contains(message), "\(result)")
+        for fault in ["fence", "power"] {
+            let result = harness.run("failover test --fault \(fault) \(options)")
+            let expected = message.replacing("--fault fence", with: "--fault \(fault)")
+            #expect(Int(result.code) == code && result.errors.contains(expected), "\(result)")
+        }
         #expect(harness.requests.allSatisfy { !$0.declaration.isChange })
     }
 
@@ -194,7 +197,7 @@ struct FailoverTestTests {
         }
         report.back = report.away
         let lines = report.summary
-        #expect(lines.count <= 15 && lines[1].hasSuffix("longest gap 41 ms (l41), median 21 ms"))
+        #expect(lines.count <= 15 && lines[1].hasSuffix("longest gap 41 ms (l41), median 21 ms; slowest request 0 ms"))
         #expect(lines[0].hasSuffix(failing == 0 ? "no errors on 41 addresses" : "errors on \(failing) of 41 addresses"))
         #expect(
             failing == 0

@@ -47,6 +47,15 @@ struct ClusterHealthTests {
     }
 
     @Test
+    func `A certificate is not to be replaced while the clocks differ`() throws {
+        var view = try healthy()
+        let expired = Finding(.certificateExpiring, subject: "/a.pem", "it expired; replace it on every node")
+        view.findings = [expired, Finding(.clockSkew, subject: "a", node: "b", "its clock is ahead of that of a")]
+        let problem = try #require(ClusterHealth(view).problems.first { $0.code == .certificateExpiring })
+        #expect(problem.message == "it expired" && problem.remedy?.contains("clocks") == true)
+    }
+
+    @Test
     func `Planned states are no problem`() throws {
         #expect(try verdict { $0.nodes[2].standby = true } == "0 c in standby")
         #expect(try verdict { $0.nodes[2].maintenance = true } == "0 c in maintenance")

@@ -14,8 +14,8 @@ struct HandshakeProbeTests {
             address: address,
             port: try #require(SocketAddress.local(of: listening.number)?.endpoint).port
         )
-        #expect(try HandshakeProbe.isAnswered(by: open, within: .seconds(30)))
-        #expect(try !HandshakeProbe.isAnswered(by: Endpoint(address: address, port: 1), within: .seconds(30)))
+        #expect(try HandshakeProbe.reply(of: open, within: .seconds(30)) == .accepted)
+        #expect(try HandshakeProbe.reply(of: Endpoint(address: address, port: 1), within: .seconds(30)) == .refused)
         let waiting = haven_poll_one(listening.number, Int16(POLLIN), 0)
         #expect(waiting == 0)
     }

@@ -59,6 +59,10 @@ struct InterfaceChoiceTests {
     func `Says why there is no place`() throws {
         let foreign = try #require(IPAddress("192.0.2.1"))
         #expect(throws: InterfaceChoice.Failure.noSubnet(foreign)) { try Self.find("192.0.2.1") }
+        let narrow = #expect(throws: InterfaceChoice.Failure.self) { try Self.find("10.1.0.1", prefix: 8) }
+        #expect(
+            narrow?.description == "the subnet of 10.0.0.5/24 on eth0 does not include 10.1.0.1: correct that netmask"
+        )
         #expect(throws: InterfaceChoice.Failure.noSuchInterface("eth9")) { try Self.find("10.0.0.1", named: "eth9") }
         #expect(throws: InterfaceChoice.Failure.invalidPrefix(33)) { try Self.find("10.0.0.1", prefix: 33) }
         #expect(throws: InterfaceChoice.Failure.self, "loopback is no place") { try Self.find("127.0.0.2") }

@@ -21,7 +21,7 @@ extension IntegrationTests {
         }
 
         @Test
-        func `A fence is measured through every listener, and the node comes back`() throws {
+        func `A fence and a power loss are measured through every listener, and the node comes back`() throws {
             let cluster = try TestCluster.current()
             try setUp(cluster)
             let before = try cluster.waitUntil("everything runs", on: "ctl1") { status in
@@ -40,6 +40,12 @@ extension IntegrationTests {
             let after = try #require(cluster.status(other))
             #expect(after.fence(of: victim) != nil && after.place(of: "VirtualIP") == victim)
             #expect(after.resources.allSatisfy { $0.state == .started })
+
+            // Without fencing, only the test itself can power the node on again.
+            try cluster.haven(other, "property", "set", "stonith-enabled=false")
+            let text = try cluster.haven(other, "failover", "test", victim, "--fault", "power", "--yes")
+            #expect(text.contains("Summary of the power loss of \(victim)") && text.contains("failback:"), "\(text)")
+            #expect(try cluster.haven(other, "history").contains("VirtualIP failed over from \(victim)"))
         }
 
         private func setUp(_ cluster: TestCluster) throws {

@@ -1,5 +1,6 @@
 import AdminAPI
 import ClusterModel
+import LoadBalancerModel
 import NodeCore
 import Primitives
 import ReplicatedState
@@ -159,6 +160,32 @@ struct SurvivalTests {
         let row = try #require(try forecast(cluster).first { $0.title == "all nodes but n\(idle.rawValue)" })
         let remedy = try #require(row.gaps.first { $0.services.contains("vip") }?.remedy)
         #expect(remedy.contains("last-node-serves") == !hasDependent)
+    }
+
+    @Test
+    func `A reached port outlasts a restart of all nodes, and no refresh`() throws {
+        var cluster = try cluster(nodes: 2)
+        let address = try #require(cluster.state.configuration.resource(named: "vip")?.virtualAddress)
+        let (bound, unbound) = (Endpoint(address: address, port: 80), Endpoint(address: address, port: 81))
+        cluster.configure { $0.listeners = [Listener(name: "web", binds: [bound], mode: .tcp)] }
+        try cluster.run(for: .seconds(2))
+        let refresh = cluster.state.probes?.request(for: "vip") ?? 0
+        let ports = [bound, unbound].map {
+            ReachedPort(node: NodeID(2), address: "vip", endpoint: $0, refresh: refresh)
+        }
+        var (health, checks) = (HealthReport(), TakeoverChecks())
+        checks.reached = ports
+        health.takeover = checks
+        cluster.feed(1, .health(health))
+        try cluster.run(for: .seconds(1))
+        for node in cluster.members { cluster.powerOff(node) }
+        for node in cluster.members { cluster.powerOn(node) }
+        try cluster.run(for: .seconds(8))
+        var state = try #require(cluster.leadingHost?.agent?.core.state)
+        #expect(state.reachedPorts == [ports[0]] && state.change(recording: ports) == nil)
+        state.probes = ProbeLedger()
+        state.probes?.requests["vip"] = refresh + 1
+        #expect(state.change(recording: ports) == .portsReached([]))
     }
 
     @Test(arguments: [2, 3], [false, true])

@@ -49,13 +49,18 @@ struct FailoverCommand: ParsableCommand {
         @Argument(help: "The node to take out (default: the one with the most resources).")
         var node: NodeName?
 
-        @Option(help: "How to take the node out. fence cuts its power, and must be run from another node.")
+        @Option(
+            help: """
+                How to take the node out. power switches it off without warning; fence lets it hand over first. Run \
+                both from another node.
+                """
+        )
         var fault: FailoverTest.Fault = .standby
 
-        @Flag(name: .customLong("yes"), help: "Confirm that --fault fence may power the node off.")
+        @Flag(name: .customLong("yes"), help: "Confirm that the node may be powered off.")
         var isConfirmed: Bool = false
 
-        @Option(help: "The timeout for each move and for the node's return (default: 5m, or 15m for fence).")
+        @Option(help: "The timeout for each move and for the node's return (default: 5m, or 15m for power and fence).")
         var timeout: String?
 
         @Option(help: "A fixed time between two requests to a listener (default: 50ms, and up to 1s under load).")

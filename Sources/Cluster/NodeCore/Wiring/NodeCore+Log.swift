@@ -84,6 +84,11 @@ extension NodeCore {
         if systemUUIDs.isDue, leadsWithAllApplied, let change = systemUUIDs.takeChange(reports: reports, state: state) {
             proposeOwn(change, now: now, into: &effects)
         }
+        if areReachedPortsDue, leadsWithAllApplied {
+            areReachedPortsDue = false
+            let ports: [ReachedPort] = reports.sorted { $0.key < $1.key }.flatMap { $1.health?.takeover?.reached ?? [] }
+            if let change: Change = state.change(recording: ports) { proposeOwn(change, now: now, into: &effects) }
+        }
         guard fences.audit.hasFindings else { return }
         if let leader: NodeID = consensus.leader, leader != id {
             // The leader hears the survivor itself. By a later term an operator may have repaired the device.

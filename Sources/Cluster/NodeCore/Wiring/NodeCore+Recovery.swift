@@ -141,6 +141,7 @@ extension NodeCore {
         let update: PeerRegistry.Update = peers.store(report)
         guard update != .stale else { return }
         systemUUIDs.take(report, state: state)
+        if report.health?.takeover?.reached != nil { areReachedPortsDue = true }
         recover(.report(report), now: now, into: &effects)
         if report.storageFault != nil { updateLiveness(of: report.node, now: now, into: &effects) }
         updateFenceableNodes(now: now, into: &effects)

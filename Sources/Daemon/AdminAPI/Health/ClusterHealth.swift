@@ -43,7 +43,7 @@ public struct ClusterHealth: Hashable, Codable, Sendable {
         findings.joinLostPeer(status)
         findings.addReported(status)
         if status.quorum.isQuorate, let survival: SurvivalView = status.survival {
-            findings.addSurvival(survival, nodes: status.nodes, level: status.level)
+            findings.addSurvival(survival, of: status)
         }
         for (index, problem) in findings.problems.enumerated() {
             findings.problems[index].cause = problem.cause.map(mask)

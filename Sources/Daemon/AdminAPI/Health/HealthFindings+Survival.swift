@@ -3,9 +3,12 @@ import ReplicatedState
 
 extension HealthFindings {
     /// Warns of each node whose loss would end a service, unless another problem is the reason; call it last.
-    mutating func addSurvival(_ survival: SurvivalView, nodes: [NodeView], level: UInt8?) {
+    mutating func addSurvival(_ survival: SurvivalView, of status: StatusView) {
+        let (nodes, level): ([NodeView], UInt8?) = (status.nodes, status.level)
+        let addresses: Set<String> = Set(status.resources.filter { $0.address != nil }.map(\.name))
         problems += (survival.unprepared ?? []).map {
-            let text: String = "\($0.node) could not start \($0.subject) after a failover"
+            let verb: String = addresses.contains($0.subject) ? "serve" : "start"
+            let text: String = "\($0.node) could not \(verb) \($0.subject) after a failover"
             return Finding(.standbyUnprepared, subject: $0.subject, node: $0.node, text, cause: $0.reason)
         }
         let known: [Finding] = problems

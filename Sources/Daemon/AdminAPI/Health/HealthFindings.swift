@@ -41,6 +41,12 @@ struct HealthFindings {
             default: true
             }
         }
+        for index in problems.indices
+        where problems[index].code == .certificateExpiring && reported.contains(where: { $0.code == .clockSkew }) {
+            let advice: Range<String.Index>? = problems[index].message.firstRange(of: "; replace it")
+            if let advice { problems[index].message.removeSubrange(advice.lowerBound...) }
+            problems[index].remedy = "correct the nodes' clocks first; the certificate may be valid"
+        }
         let coded: Set<String> = Set(reported.map(\.message))
         problems += (status.faults ?? []).filter { !coded.contains($0) }.map { Finding(.agentFault, $0) }
         let contested: Set<String?> = Set(reported.filter { $0.code == .portShared }.map(\.subject))

@@ -2,6 +2,7 @@ public import ClusterModel
 public import LoadBalancerModel
 public import Primitives
 public import ReplicatedState
+public import StandbyChecks
 
 /// What an operator's command asks of the agent of its own node, which forwards to the leader what the leader decides.
 ///
@@ -112,6 +113,8 @@ public enum AdminRequest: Hashable, Codable, Sendable {
     case peerSessions
     /// Has every reachable node repeat its start checks: answered by `done` once they have reported, or have taken too long.
     case checkStarts
+    /// A standby's query to the holder of a resource: answered by `AdminResponse.startObservation`.
+    case observeStart(ObservationRequest)
     /// What resource agents ask about the cluster: answered by `AdminResponse.facts`.
     case facts
     /// Takes over what a resource agent says of nodes: answered by `done` at once, with or without a leader. It gets into the

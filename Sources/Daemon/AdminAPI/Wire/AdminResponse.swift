@@ -1,6 +1,7 @@
 public import ClusterModel
 public import LoadBalancerModel
 public import Primitives
+public import StandbyChecks
 
 /// What the agent answers.
 public enum AdminResponse: Hashable, Codable, Sendable {
@@ -62,6 +63,8 @@ public enum AdminResponse: Hashable, Codable, Sendable {
     case nodeProgress(NodeProgress)
     /// See `AdminRequest.peerSessions`; servers without sessions are left out.
     case serverSessions([TrackedServer: Int64])
+    /// See `AdminRequest.observeStart`.
+    case startObservation(StartObservation)
     /// See `AdminRequest.facts`.
     case facts(ClusterFacts)
     /// Not carried out.

@@ -14,6 +14,8 @@ public enum FencingQuestion: Hashable, Codable, Sendable {
     /// Logs in to devices, all where none is named, and reads the power of their nodes: answered by
     /// `FencingAnswer.checks`.
     case check(devices: [String])
+    /// Switches another node off or on without telling the cluster, for a failover test: answered by `done`.
+    case setPower(node: NodeName, isOn: Bool)
 }
 
 /// See `FencingQuestion`.

@@ -2,6 +2,7 @@ public import ClusterModel
 import ConfigurationSchema
 import Primitives
 import ReplicatedState
+import StandbyChecks
 
 /// How an agent routes an admin request.
 ///
@@ -91,6 +92,14 @@ extension AdminRequest {
         case .loadBalancerStatus: RequestDeclaration(.allNodes, isChange: false, timeout: .seconds(2))
         case .peerSessions: RequestDeclaration(.allNodes, isChange: false, protocolLevel: 4, timeout: .seconds(1))
         case .checkStarts: RequestDeclaration(.allNodes, isChange: false, protocolLevel: 6, timeout: .seconds(6))
+        // Its agent may take 20 s for its metadata, and as long for its validation.
+        case .observeStart:
+            RequestDeclaration(
+                .allNodes,
+                isChange: false,
+                protocolLevel: ObservationRequest.protocolLevel,
+                timeout: .seconds(45)
+            )
         case .onNode:
             RequestDeclaration(.allNodes, isChange: false, protocolLevel: NodeQuery.protocolLevel, timeout: .seconds(3))
         case .history, .decision: RequestDeclaration(.allNodes, isChange: false, timeout: .seconds(5))
@@ -100,6 +109,7 @@ extension AdminRequest {
             RequestDeclaration(.allNodes, isChange: true, timeout: AlertTestReport.longestDelivery + .seconds(5))
         // A change, because failed logins may lock an account.
         case .fencing(.check): RequestDeclaration(.allNodes, isChange: true)
+        case .fencing(.setPower): RequestDeclaration(.local, isChange: true, timeout: .seconds(120))
         }
     }
 }

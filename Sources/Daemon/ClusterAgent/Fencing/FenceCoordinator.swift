@@ -62,6 +62,23 @@ final class FenceCoordinator {
         fences.powerOn(node, named: name, by: devices)
     }
 
+    /// Switches another node off or on for a failover test; the core learns of it as of a real loss of power.
+    func setPower(of name: NodeName, isOn: Bool, core: NodeCore, reply: @escaping AdminReply) {
+        guard let node: NodeID = core.otherNode(named: name) else { return reply(.failed(.noOtherNode(name, core))) }
+        let plan: FencingPlan = core.state.usableLevels(for: node)
+        guard !plan.isEmpty else {
+            return reply(.failed(AdminFailure(.refused, "\(name) has no fence device", remedy: "haven stonith create")))
+        }
+        inbox.put(.warning("switching \(name) \(isOn ? "on" : "off") for a failover test"))
+        let timeout: Duration = core.state.configuration.properties.stonithTimeout.duration
+        fences.setPower(of: node, named: name, isOn: isOn, by: plan, timeout: timeout) {
+            [version = core.state.version] in
+            guard let failure: String = $0 else { return reply(.done(version: version, notes: [])) }
+            let text: String = "\(name) could not be switched \(isOn ? "on" : "off"): \(failure)"
+            reply(.failed(AdminFailure(.failed, text, remedy: "see haven stonith check on this node")))
+        }
+    }
+
     /// Makes no further attempt to fence that incarnation.
     func withdraw(_ node: NodeID, _ incarnation: Incarnation) { fences.withdraw(node, incarnation: incarnation) }
 

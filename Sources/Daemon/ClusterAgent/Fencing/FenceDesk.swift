@@ -13,6 +13,8 @@ final class FenceDesk: Sendable {
         var node: NodeID
         var name: NodeName
         var incarnation: Incarnation
+        /// Takes the failure or nil of a test's order, whose result the core must not get.
+        var completion: (@Sendable (String?) -> Void)?
     }
 
     private struct Table: Sendable {
@@ -34,6 +36,10 @@ final class FenceDesk: Sendable {
             switch event {
             case .ended(let number, let result):
                 guard let order = table.withLock({ $0.orders[number] }) else { return }
+                if let completion = order.completion {
+                    table.withLock { $0.orders[number] = nil }
+                    return if case .failed(let reason) = result { completion(reason) } else { completion(nil) }
+                }
                 switch result {
                 case .verified(let devices, let took, let staysOff, let offAfter, let timeToOff):
                     let names = devices.joined(separator: " and ")
@@ -56,6 +62,7 @@ final class FenceDesk: Sendable {
                 }
             case .poweredOn(let number, let failure):
                 guard let order = table.withLock({ $0.orders.removeValue(forKey: number) }) else { return }
+                order.completion?(failure)
                 let text = failure.map { "could not be powered on again: \($0)" } ?? "was powered on again"
                 inbox.put(.remark("\(order.name) \(text)"))
             }
@@ -70,6 +77,7 @@ final class FenceDesk: Sendable {
         plan: FencingPlan,
         timeout: Duration
     ) {
+        endTests(of: node)
         let number = open(Order(node: node, name: name, incarnation: incarnation))
         runner.fence(FenceOrder(id: number, node: name, plan: plan, timeout: timeout))
     }
@@ -81,6 +89,36 @@ final class FenceDesk: Sendable {
         var order = FenceOrder(id: number, node: name, plan: FencingPlan(levels: [devices]), timeout: .zero)
         order.isOff = true
         runner.fence(order)
+    }
+
+    /// Switches a node off or on, and reports that to `completion` alone.
+    func setPower(
+        of node: NodeID,
+        named name: NodeName,
+        isOn: Bool,
+        by devices: FencingPlan,
+        timeout: Duration,
+        completion: @escaping @Sendable (_ failure: String?) -> Void
+    ) {
+        let number: UInt64 = open(Order(node: node, name: name, incarnation: .max, completion: completion))
+        var plan: FencingPlan = isOn ? FencingPlan(levels: [devices.devices]) : devices
+        if !isOn { (plan.fencedNodes, plan.delay) = (.off, nil) }
+        var order: FenceOrder = FenceOrder(id: number, node: name, plan: plan, timeout: isOn ? .zero : timeout)
+        order.isOff = isOn
+        runner.fence(order)
+    }
+
+    /// A test's order could otherwise switch the node off again after a fence has powered it on.
+    private func endTests(of node: NodeID) {
+        let tests: [UInt64: Order] = table.withLock { table in
+            let tests: [UInt64: Order] = table.orders.filter { $1.node == node && $1.completion != nil }
+            for number in tests.keys { table.orders[number] = nil }
+            return tests
+        }
+        for (number, order) in tests {
+            runner.abort(order: number)
+            order.completion?(nil)
+        }
     }
 
     private func open(_ order: Order) -> UInt64 {

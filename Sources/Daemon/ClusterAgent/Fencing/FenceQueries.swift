@@ -40,6 +40,7 @@ struct FenceQueries {
             }
         case .validate(let device): validate((try? state.configuration.unmasking(device)) ?? device, reply)
         case .check(let names): check(names, reply)
+        case .setPower: reply(.failed(AdminFailure(.refused, "this is not a query")))
         }
     }
 

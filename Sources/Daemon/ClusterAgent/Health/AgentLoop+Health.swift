@@ -98,7 +98,7 @@ extension AgentLoop {
         }
         // A witness need not have the certificates, or reach the servers.
         if !isWitness { own += addresses.reachability.findings + proxy.findings(excusing: standby.files.expects) }
-        own += standby.ports.reach.findings
+        own += standby.findings
         own += links.views(configuration).compactMap { $0.explainedFinding(on: name) }
         own += storage.findings + hostWatch.findings
         own += addresses.ports.findings(in: core.state, on: core.id, now: Clock.monotonic())

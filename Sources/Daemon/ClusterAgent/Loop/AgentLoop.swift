@@ -111,7 +111,7 @@ final class AgentLoop {
         timelineFeed.subscribe { [nodeChecks] in nodeChecks.observe($0.map(\.event)) }
         addresses.addressReturned = nodeChecks.addressReturned
         hostWatch = try HostWatch(paths: parts.paths)
-        standby = StandbyProof(parts.operations.startChecker)
+        standby = StandbyProof(parts.operations.startChecker, links: parts.links)
         leaderRequests = RequestDesk(id: node, newSecret: Secret.random)
         reports = try ReportCollector(program: parts.toolProgram, socket: parts.paths.socket)
         let counts: AlertStatistics = alerts.statistics
@@ -288,6 +288,7 @@ final class AgentLoop {
             execute(leaderRequests.takeAnswer(id, response))
             peerRequests.take(response, id: id, from: peer)
             barriers.take(response, id: id, from: peer)
+            standby.take(response, id: id, from: peer, core: core)
         case .stalled(let time): diagnostics.recordStall(.milliseconds(Int64(time)), of: peer, core: core)
         case .network(let message): addresses.handle(message, from: peer)
         case .timeline(let message): timeline.receive(message, from: peer)

@@ -64,6 +64,11 @@ extension AdminRequest {
             .allNodes(own: { $0.gatherSessions(uid: $1.uid, reply: $1.reply) }, peer: { $0.countSessions(for: $1) })
         case .checkStarts:
             .allNodes(own: { $0.checkStarts(uid: $1.uid, reply: $1.reply) }, peer: { $0.checkStarts(for: $1) })
+        case .observeStart(let request):
+            .allNodes(
+                own: { $1.reply(.failed(AdminFailure(.refused, "only another node can ask for an observation"))) },
+                peer: { $0.standby.observe(request, id: $1.id, core: $0.core, reply: $0.reply(to: $1.peer, id: $1.id)) }
+            )
         case .onNode(let name, let query):
             .allNodes(
                 own: { $0.ask(name, query, uid: $1.uid, reply: $1.reply) },
@@ -88,6 +93,8 @@ extension AdminRequest {
                 own: { $0.fencing.answer(.check(devices: devices), status: $0.statusBuilder, reply: $1.reply) },
                 peer: { loop, _ in loop.fencing.monitor(.askAgain(devices), feed: loop.feed) }
             )
+        case .fencing(.setPower(let name, let isOn)):
+            .local { $0.fencing.setPower(of: name, isOn: isOn, core: $0.core, reply: $1.reply) }
         // The other fencing queries are local.
         case .fencing(let query): .local { $0.fencing.answer(query, status: $0.statusBuilder, reply: $1.reply) }
         }

@@ -16,18 +16,22 @@ struct PortReach {
     struct Holder: Hashable {
         let name: NodeName
         let epoch: Epoch
+        /// Whether it has confirmed that the address is started.
+        var isServing: Bool = false
     }
 
     private struct Record {
         /// Nil while this node does not probe it.
         var holder: Holder?
+        var wasReached: Bool = false
         var reachedEpoch: Epoch?
         var misses: Int = 0
         var turn: UInt64 = 0
 
         /// A new holder may still be starting the resources before the address.
         var hasFailed: Bool {
-            misses >= (reachedEpoch ?? holder?.epoch == holder?.epoch ? mostMisses : mostMissesAfterMove)
+            let mayBeStarting: Bool = wasReached && reachedEpoch != holder?.epoch && holder?.isServing != true
+            return misses >= (mayBeStarting ? mostMissesAfterMove : mostMisses)
         }
     }
 
@@ -43,7 +47,7 @@ struct PortReach {
 
     /// The ports that this node could reach, and no longer can.
     var findings: [Finding] {
-        failed.filter { $1.reachedEpoch != nil }.prefix(Self.mostFindings).map { target, record in
+        failed.filter(\.value.wasReached).prefix(Self.mostFindings).map { target, record in
             let holder: NodeName = record.holder?.name ?? ""
             return Finding(
                 .portUnreachable,
@@ -56,22 +60,29 @@ struct PortReach {
 
     /// The ports that it has never reached, by listener.
     var unreached: [String: Endpoint] {
-        let never: [Target] = failed.filter { $1.reachedEpoch == nil }.map(\.key)
+        let never: [Target] = failed.filter { !$1.wasReached }.map(\.key)
         return Dictionary(never.prefix(TakeoverChecks.mostEntries).map { ($0.listener, $0.endpoint) }) { first, _ in
             first
         }
     }
+
+    /// The ports that this node has reached since its agent started.
+    var reached: [Target] { records.filter { $1.reachedEpoch != nil }.map(\.key) }
+
+    /// Whether a port has not been probed on its present holder.
+    var hasUnprobed: Bool { records.values.contains { $0.holder != nil && $0.turn == 0 } }
 
     private var failed: [(key: Target, value: Record)] {
         records.filter(\.value.hasFailed).sorted { "\($0.key.endpoint)" < "\($1.key.endpoint)" }
     }
 
     /// Takes all ports, with their holder if this node is to probe them now, and returns the one to probe.
-    mutating func next(of targets: [(Target, Holder?)]) -> Target? {
+    mutating func next(of targets: [(Target, Holder?)], wasReached: (Target) -> Bool = { _ in false }) -> Target? {
         let former: [Target: Record] = exchange(&records, with: [:])
         for (target, holder) in targets {
             var record: Record = former[target] ?? Record()
-            if exchange(&record.holder, with: holder) != holder { record.misses = 0 }
+            if exchange(&record.holder, with: holder) != holder { (record.misses, record.turn) = (0, 0) }
+            record.wasReached = record.wasReached || wasReached(target)
             records[target] = record
         }
         turn += 1
@@ -79,7 +90,7 @@ struct PortReach {
         func rank(_ record: Record) -> Int {
             guard record.misses > 0 else { return 2 }
             return !record.hasFailed && record.misses < Self.mostMisses
-                ? 0 : record.reachedEpoch != nil && turn.isMultiple(of: 2) ? 1 : 2
+                ? 0 : record.wasReached && turn.isMultiple(of: 2) ? 1 : 2
         }
         let probed: [(target: Target, record: Record)] = targets.compactMap { target, holder in
             holder == nil ? nil : records[target].map { (target, $0) }
@@ -98,7 +109,7 @@ struct PortReach {
     mutating func take(isAnswered: Bool, by target: Target) {
         guard var record: Record = records[target], let holder: Holder = record.holder else { return }
         record.misses = isAnswered ? 0 : record.misses + 1
-        if isAnswered { record.reachedEpoch = holder.epoch }
+        if isAnswered { (record.wasReached, record.reachedEpoch) = (true, holder.epoch) }
         records[target] = record
     }
 }

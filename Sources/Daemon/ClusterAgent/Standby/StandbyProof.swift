@@ -1,12 +1,14 @@
+import AdminAPI
 import ClusterModel
 import LoadBalancerModel
 import NodeCore
-import OCF
 import Primitives
 import ProxyControl
 import Readiness
 import ReplicatedState
+import RequestCore
 import ResourceRunner
+import StandbyChecks
 
 /// Finds out whether this node could take over what other nodes serve.
 final class StandbyProof {
@@ -16,27 +18,39 @@ final class StandbyProof {
     /// During a failover the state changes many times a second, and the core thread has more urgent work.
     private static let followInterval: Duration = .seconds(1)
 
-    let ports: PortProber = PortProber()
+    private let ports: PortProber = PortProber()
     private(set) var files: AwaitedFiles = AwaitedFiles()
     private let checker: StartChecker
-    private let results: Locked<(resource: Resource, lack: StartLack?)?> = Locked(nil)
+    private let links: PeerLinks
+    private let serviceLinks: ServiceLinks = ServiceLinks()
+    private let observations: HolderObservations
+    private var run: StartCheckRun?
     private var schedule: StartCheckSchedule = StartCheckSchedule()
     private var waiting: [(id: Random128?, deadline: Instant, finish: () -> Void)] = []
     /// What `candidates` and `expectations` were derived from.
     private var followed: [UInt64] = []
     private var nextFollow: Instant = .zero
     private var lastRefresh: [UInt64] = []
-    private var earlier: (version: ConfigurationVersion, resources: EarlierResources)?
+    private var cachedJobs: (version: ConfigurationVersion, jobs: StartJobs)?
     private var expectations: [AwaitedFiles.Expectation] = []
     private var checks: TakeoverChecks = TakeoverChecks()
+    private var differences: [Finding] = []
 
-    init(_ checker: StartChecker) { self.checker = checker }
+    init(_ checker: StartChecker, links: PeerLinks) {
+        (self.checker, self.links, observations) = (checker, links, HolderObservations(checker))
+    }
+
+    /// The faults that harm clients, or would after a failover, without preventing a start.
+    var findings: [Finding] {
+        var seen: Set<String> = []
+        return (ports.reach.findings + differences + serviceLinks.watch.findings).filter { seen.insert($0.id).inserted }
+    }
 
     /// Nil if nothing is in doubt.
     var report: TakeoverChecks? {
         var result: TakeoverChecks = checks
         result.unverified.merge(files.unverified) { $1 }
-        result.unreached = ports.reach.unreached
+        (result.unreached, result.reached) = (ports.reach.unreached, ports.unrecorded.isEmpty ? nil : ports.unrecorded)
         for keyPath in [\TakeoverChecks.missing, \.unverified]
         where result[keyPath: keyPath].count > TakeoverChecks.mostEntries {
             let first = result[keyPath: keyPath].sorted { $0.key < $1.key }.prefix(TakeoverChecks.mostEntries)
@@ -47,18 +61,37 @@ final class StandbyProof {
 
     /// Starts the checks that are due; returns whether a report should follow at once.
     func advance(_ core: NodeCore, now: Instant) -> Bool {
-        ports.advance(core, now: now)
-        if let (resource, lack) = results.withLock({ $0.take() }) {
-            let isRetried: Bool = lack.map { $0.isCertain(awaiting: awaited(by: resource.name, core)) } ?? false
-            schedule.take(lack, for: resource, isRetried: isRetried, now: now)
-            judge(core)
+        ports.advance(core, now: now) { schedule.isConfirmed($0, on: $1) }
+        serviceLinks.advance(core, links: links, now: now)
+        if let current: StartCheckRun = run,
+            let outcome = current.advance(core, isCurrent: schedule.isCurrent(current.subject), now: now)
+        {
+            run = nil
+            schedule.take(outcome, for: current.subject, now: now)
+            collectOutcomes()
         }
         if now >= nextFollow || schedule.isDue(now: now) || !waiting.isEmpty { follow(core, now: now) }
-        if let resource: Resource = schedule.next(now: now) {
-            // Only one check is under way, so there is room.
-            _ = checker.check(resource) { [results] lack in results.withLock { $0 = (resource, lack) } }
+        if let subject: StartCheckSchedule.Subject = schedule.next(now: now) {
+            let job: StartJob = jobs(core).job(for: subject.resource, on: core.id, running: Self.running(core))
+            run = StartCheckRun(subject, job: job, checker: checker, links: links)
         }
         return waiting.contains { schedule.isIdle(now: now) || now >= $0.deadline }
+    }
+
+    /// Takes a peer's response, if it belongs to a check.
+    func take(_ response: AdminResponse, id: Random128, from peer: NodeID, core: NodeCore) {
+        run?.take(response, id: id, from: peer, named: core.nodeName(peer))
+    }
+
+    /// Answers a standby; `id` identifies a request that may be repeated.
+    func observe(_ request: ObservationRequest, id: Random128, core: NodeCore, reply: @escaping AdminReply) {
+        func job() -> StartJob? {
+            guard Self.running(core).contains(request.resource) else { return nil }
+            return core.state.configuration.resource(named: request.resource).map {
+                jobs(core).job(for: $0, on: core.id, running: [])
+            }
+        }
+        observations.answer(request, id: id, job: job(), reply: reply)
     }
 
     /// The proxy's condition without the faults of files that are not due yet.
@@ -86,33 +119,36 @@ final class StandbyProof {
         let revision: [UInt64] = [core.appliedIndex, core.reports[core.id]?.sequence ?? 0]
         guard exchange(&followed, with: revision) != revision else { return }
         let refresh: [UInt64] = [core.state.version, core.state.probes?.last ?? 0]
-        if exchange(&lastRefresh, with: refresh) != refresh { files.forgetDisproofs() }
-        schedule.follow(Self.candidates(core), now: now)
+        let isReconfigured: Bool = exchange(&lastRefresh, with: refresh) != refresh
+        if isReconfigured { files.forgetDisproofs() }
+        schedule.follow(Self.candidates(core), isReconfigured: isReconfigured, now: now)
         expectations = findExpectations(core)
-        judge(core)
+        collectOutcomes()
     }
 
-    private func judge(_ core: NodeCore) {
-        checks = TakeoverChecks()
-        for (name, lack) in schedule.lacks {
-            if lack.isCertain(awaiting: awaited(by: name, core)) {
-                checks.missing[name] = lack.text
-            } else {
-                checks.unverified[name] = lack.text
-            }
-        }
+    private func collectOutcomes() {
+        let outcomes: [ResourceName: StartCheckSchedule.Outcome] = schedule.outcomes
+        checks.missing = outcomes.compactMapValues(\.verdict.missing)
+        checks.unverified = outcomes.compactMapValues { $0.verdict.missing == nil ? $0.verdict.doubt : nil }
+        differences = outcomes.filter { !$1.findings.isEmpty }.sorted { $0.key < $1.key }.flatMap(\.value.findings)
     }
 
     /// The managed resources that run on other nodes; a clone proves itself by running here.
-    private static func candidates(_ core: NodeCore) -> [Resource] {
+    ///
+    /// A node in standby checks only addresses, because it still probes their ports.
+    private static func candidates(_ core: NodeCore) -> [StartCheckSchedule.Subject] {
         let configuration: ClusterConfiguration = core.state.configuration
         guard core.state.protocolLevel >= TakeoverChecks.protocolLevel, core.reports[core.id]?.probed == true,
-            let node: Node = configuration.node(core.id), node.role.runsResources, !node.standby
+            let node: Node = configuration.node(core.id), node.role.runsResources
         else { return [] }
-        return configuration.resources.filter { resource in
-            resource.enabled && !resource.isAddress && core.state.assignments[resource.name]?.node ?? node.id != node.id
-                && configuration.isManaged(resource.name, on: node.id)
-                && configuration.isLookedFor(resource.name, on: node.name)
+        let isCompared: Bool = core.state.protocolLevel >= ObservationRequest.protocolLevel
+        return configuration.resources.compactMap { resource in
+            guard resource.enabled, resource.isAddress ? isCompared : !node.standby,
+                let holder: NodeID = core.state.assignments[resource.name]?.node, holder != node.id,
+                configuration.isManaged(resource.name, on: node.id),
+                configuration.isLookedFor(resource.name, on: node.name)
+            else { return nil }
+            return StartCheckSchedule.Subject(resource: resource, holder: holder)
         }
     }
 
@@ -131,8 +167,7 @@ final class StandbyProof {
             // An address that waits for nothing could come here without the file.
             guard let first: ResourceName = own.first?.name, own.allSatisfy({ !$0.before.isEmpty }) else { return [] }
             return listener.tlsInUse.flatMap { TLSUse.bind($0).paths }.map { path in
-                let lack: StartLack = StartLack(StartChecker.isSystemPath(path) ? .none : .storage, path)
-                let needsLink: Bool = own.contains { lack.isCertain(awaiting: $0.before) }
+                let needsLink: Bool = own.contains { !Provisions(of: $0.before).mayProvide(path) }
                 return AwaitedFiles.Expectation(
                     listener: listener.name,
                     address: first,
@@ -144,10 +179,17 @@ final class StandbyProof {
     }
 
     private func awaited(by name: ResourceName, _ core: NodeCore) -> [Resource] {
-        if earlier?.version != core.state.version {
-            earlier = (core.state.version, EarlierResources(core.state.configuration))
-        }
-        let running: [ResourceReport] = core.reports[core.id]?.resources.filter { $0.state == .running } ?? []
-        return earlier?.resources.awaited(by: name, on: core.id, running: Set(running.map(\.resource))) ?? []
+        jobs(core).awaited(by: name, on: core.id, running: Self.running(core))
+    }
+
+    private func jobs(_ core: NodeCore) -> StartJobs {
+        if let cachedJobs, cachedJobs.version == core.state.version { return cachedJobs.jobs }
+        let new: StartJobs = StartJobs(core.state.configuration)
+        cachedJobs = (core.state.version, new)
+        return new
+    }
+
+    private static func running(_ core: NodeCore) -> Set<ResourceName> {
+        Set(core.reports[core.id]?.resources.filter { $0.state == .running }.map(\.resource) ?? [])
     }
 }

@@ -110,7 +110,7 @@ struct EventText {
                 (.notice, "adopting \($0.resource), found running on \(name($0.node))")
             }
         case .stopAllLeavingResources: return [(.notice, "an operator is stopping all nodes; resources keep running")]
-        case .refresh, .systemUUIDs, .addressRecords: return []
+        case .refresh, .systemUUIDs, .addressRecords, .portsReached: return []
         case .liveReading(let reading):
             let text: String = "fence device \(reading.device) reads the running node \(name(reading.node)) as"
             return [reading.isOff ? (.warning, "\(text) off") : (.notice, "\(text) on again")]

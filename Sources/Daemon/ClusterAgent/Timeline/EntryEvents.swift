@@ -63,7 +63,8 @@ struct EntryEvents {
         case .historyGaveWay: return notice("a diverged branch of the log was discarded")
         case .assign, .release, .announce, .left, .stopAllEnded, .watchdog, .attributes, .moveEnded, .installKey,
             .retireKeys, .addresses, .drain, .adopt, .fenceHosts, .policyAcknowledged, .seedAttributes, .limitStandby,
-            .systemUUIDs, .addressRecords, .liveReading, .bypassEnded, .attributesReturned, .branchForced,
+            .systemUUIDs, .portsReached, .addressRecords, .liveReading, .bypassEnded, .attributesReturned,
+            .branchForced,
             .promotionBars, .replicas:
             return nil
         }

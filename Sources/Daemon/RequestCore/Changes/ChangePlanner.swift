@@ -68,7 +68,7 @@ struct ChangePlanner {
             .facts, .token, .quorumStatus, .timeline, .versions, .certificates, .exchanges, .accessLog, .resourceAgents,
             .debugStart, .note, .stopNode, .unblock, .checkedEdit, .status, .forecast, .configuration, .settlement,
             .failoverCheck, .placement, .loadBalancerStatus, .peerSessions, .onNode, .history, .decision, .testAlerts,
-            .stop, .fencing, .checkStarts:
+            .stop, .fencing, .checkStarts, .observeStart:
             throw Refusal("the leader does not commit this request")
         }
     }

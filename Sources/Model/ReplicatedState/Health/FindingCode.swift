@@ -66,6 +66,12 @@ extension Finding.Code {
     public static let noFailover: Self = Self(rawValue: "no-failover")
     /// A node lacks something that the start of a resource needs.
     public static let standbyUnprepared: Self = Self(rawValue: "standby-unprepared")
+    /// The clocks of two nodes differ.
+    public static let clockSkew: Self = Self(rawValue: "clock-skew")
+    /// The network of a virtual IP does not carry the packet size that a node uses.
+    public static let mtuMismatch: Self = Self(rawValue: "mtu-mismatch")
+    /// The network of a virtual IP keeps losing packets.
+    public static let packetLoss: Self = Self(rawValue: "packet-loss")
     /// A node could reach a listener's port, and no longer can.
     public static let portUnreachable: Self = Self(rawValue: "port-unreachable")
     /// Every server that gets clients has failed its latest check, but is not down yet.
@@ -166,6 +172,9 @@ extension Finding.Code {
         .portUnserved: (.node, "check the service behind NAME"),
         .noFailover: (.node, "see haven failover check"),
         .standbyUnprepared: (.node, "provide what is missing, then run haven failover check"),
+        .clockSkew: (.node, "check the time service of both nodes, as with chronyc tracking"),
+        .mtuMismatch: (.link, "set the same MTU on the nodes and on their switch ports"),
+        .packetLoss: (.link, "check the cables, transceivers and switch ports; see haven link status"),
         .portUnreachable: (.listener, "check the firewall of the node that serves NAME"),
         .checksFailing: (.listener, "see haven lb status NAME"),
         .serversDown: (.listener, "see haven lb status NAME"),

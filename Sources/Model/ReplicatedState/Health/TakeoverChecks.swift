@@ -15,6 +15,8 @@ public struct TakeoverChecks: Hashable, Codable, Sendable {
     public var unverified: [ResourceName: String] = [:]
     /// The ports that this node probes and has never reached, by listener.
     public var unreached: [String: Endpoint] = [:]
+    /// The ports that it has reached and that the log lacks; nil for none.
+    public var reached: [ReachedPort]?
 
     /// Nothing is in doubt.
     public init() {}

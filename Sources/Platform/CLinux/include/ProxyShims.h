@@ -135,6 +135,9 @@ static inline long haven_raise_descriptor_limit(void) {
 }
 /* Leaves the namespaces of these kinds for fresh ones. */
 static inline long haven_unshare(int kinds) { return HAVEN_RESULT(unshare(kinds)); }
+static inline long haven_pivot_root(const char *root, const char *former) {
+    return HAVEN_RESULT(syscall(SYS_pivot_root, root, former));
+}
 /* Private memory that costs nothing until it is touched; NULL on failure. */
 static inline void *haven_map_private(size_t size) {
     void *address = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);

@@ -6,6 +6,11 @@ public import Primitives
 ///
 /// This node's kernel knows no such connection and resets it, so the program behind the port never sees it.
 public enum HandshakeProbe {
+    /// What became of a SYN.
+    public enum Reply: Sendable {
+        case accepted, refused, silence
+    }
+
     private static let synchronize: UInt8 = 0x02
     private static let acknowledge: UInt8 = 0x10
     /// Enough for an IPv4 header with options, and the start of a TCP header.
@@ -14,7 +19,7 @@ public enum HandshakeProbe {
     /// Blocks until the port answers or the timeout ends.
     ///
     /// - Throws: Why this node could not send the probe.
-    public static func isAnswered(by target: Endpoint, within timeout: Duration) throws(SystemError) -> Bool {
+    public static func reply(of target: Endpoint, within timeout: Duration) throws(SystemError) -> Reply {
         let peer: SocketAddress = SocketAddress(target.address, port: 0)
         let raw: Descriptor = try socket(peer.family, Int32(SOCK_RAW.rawValue | SOCK_NONBLOCK.rawValue))
         try SystemError.check("connect", "\(target)") { peer.withRaw { haven_connect(raw.number, $0, $1) } }
@@ -26,9 +31,9 @@ public enum HandshakeProbe {
         let port: UInt16 = SocketAddress.local(of: holder.number)?.endpoint?.port ?? 0
         let segment: [UInt8] = segment(from: Endpoint(address: source, port: port), to: target)
         try SystemError.check("send", "\(target)") { haven_send(raw.number, segment, segment.count, 0) }
-        let isAnswered: Bool = awaitAnswer(on: raw, to: segment, family: target.address.family, timeout)
+        let reply: Reply = awaitAnswer(on: raw, to: segment, family: target.address.family, timeout)
         _ = consume holder
-        return isAnswered
+        return reply
     }
 
     private static func socket(_ family: Int32, _ type: Int32) throws(SystemError) -> Descriptor {
@@ -56,7 +61,7 @@ public enum HandshakeProbe {
         to segment: [UInt8],
         family: IPAddress.Family,
         _ timeout: Duration
-    ) -> Bool {
+    ) -> Reply {
         let end: Instant = Clock.monotonic() + timeout
         let ports: [UInt8] = Array(segment[2..<4] + segment[0..<2])
         var buffer: [UInt8] = Array(repeating: 0, count: bufferSize)
@@ -66,8 +71,8 @@ public enum HandshakeProbe {
             // Only IPv4 delivers its header.
             let start: Int = family == .v4 ? Int(buffer[0] & 0x0F) * 4 : 0
             guard count > start + 13, buffer[start..<start + 4].elementsEqual(ports) else { continue }
-            return buffer[start + 13] & (synchronize | acknowledge) == synchronize | acknowledge
+            return buffer[start + 13] & (synchronize | acknowledge) == synchronize | acknowledge ? .accepted : .refused
         }
-        return false
+        return .silence
     }
 }

@@ -90,6 +90,7 @@ enum ClusterText {
         case .retireKeys: "earlier secrets retired"
         case .addressRecords(let records): "fence rule for \(records.fenced), vacated \(records.vacated)"
         case .liveReading(let reading): "\(reading.device) reads \(reading.node) as \(reading.isOff ? "off" : "on")"
+        case .portsReached(let ports): "\(ports.count) reached ports"
         case .systemUUIDs(let uuids): "system UUIDs of \(uuids.count) nodes"
         case .fenceHosts(let device, _, let hosts): "\(device) controls \(hosts.nodes)"
         case .addresses(let node, _): "addresses of n\(node.rawValue)"

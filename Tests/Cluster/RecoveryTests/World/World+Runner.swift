@@ -172,6 +172,7 @@ extension World {
         case .moveEnded(let resource, _): "end of move of \(resource)"
         case .storeCertificate, .removeCertificate: "certificate change"
         case .fenceCancelled, .policyAcknowledged, .seedAttributes, .limitStandby, .systemUUIDs, .addressRecords,
+            .portsReached,
             .liveReading, .bypass, .bypassEnded, .attributesReturned, .branchForced, .promotionBars, .replicas:
             "\(change)"
         case .fenceConfirmed(let node, _): "node \(node.rawValue) is confirmed off"

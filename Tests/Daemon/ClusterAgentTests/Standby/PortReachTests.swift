@@ -9,6 +9,7 @@ struct PortReachTests {
     private var reach = PortReach()
     private var holder: PortReach.Holder? = PortReach.Holder(name: "ctl1", epoch: 1)
     private var refresh: UInt64 = 0
+    private var recorded: Set<UInt16> = []
 
     /// Probes ports 1 to 5 for some turns, and returns them in that order.
     @discardableResult
@@ -20,7 +21,9 @@ struct PortReachTests {
             )
         }
         return (0..<turns).compactMap { _ in
-            guard let target = reach.next(of: targets) else { return nil }
+            guard
+                let target = reach.next(of: targets, wasReached: { [recorded] in recorded.contains($0.endpoint.port) })
+            else { return nil }
             reach.take(isAnswered: !dropped.contains(target.endpoint.port), by: target)
             return target.endpoint.port
         }
@@ -44,6 +47,16 @@ struct PortReachTests {
         refresh = 1
         probe(20, dropping: [2, 3])
         #expect(reach.findings.isEmpty && reach.unreached.keys.sorted() == ["l2", "l3"])
+    }
+
+    @Test
+    mutating func `A port that the log knows is a finding after three misses, once its holder serves`() {
+        recorded = [1]
+        probe(PortReach.mostMisses, dropping: [1])
+        #expect(reach.findings.isEmpty && reach.hasUnprobed)
+        holder?.isServing = true
+        probe(PortReach.mostMisses, dropping: [1])
+        #expect(reach.findings.map(\.subject) == ["l1"] && reach.reached.isEmpty)
     }
 
     @Test

@@ -1,58 +1,87 @@
 import ClusterModel
 import LoadBalancerModel
-import OCF
 import Primitives
 import Readiness
+import ReplicatedState
+import StandbyChecks
 import Testing
 
 @testable import ClusterAgent
 
 @Suite
 struct StartCheckTests {
-    private static func process(_ name: String, _ program: String = "/bin/app") -> Resource {
-        Resource(name: name, kind: .process(.init(command: [program])))
+    private static func process(_ name: String, on holder: UInt8 = 1) -> StartCheckSchedule.Subject {
+        .init(resource: Resource(name: name, kind: .process(.init(command: ["/bin/app"]))), holder: NodeID(holder))
     }
 
     @Test
-    func `Resources are checked one at a time: after a change, at the interval, and on request`() {
+    func `Resources are checked one at a time: after a move, at the interval, and on request`() {
         var schedule = StartCheckSchedule()
         let (one, two) = (Self.process("one"), Self.process("two"))
-        var now = Instant.zero
-        schedule.follow([one, two], now: now)
-        #expect(schedule.next(now: now)?.name == nil && schedule.lacks.values.map(\.source) == [.unknown, .unknown])
+        let passed = StartCheckSchedule.Outcome(verdict: StandbyVerdict(), isCompared: true)
+        var (failed, now) = (passed, Instant.zero)
+        failed.verdict.add("gone", isCertain: true)
+        schedule.follow([one, two], isReconfigured: true, now: now)
+        #expect(schedule.next(now: now) == nil && schedule.outcomes.values.allSatisfy { $0.verdict.doubt != nil })
         now = now + StartCheckSchedule.settleTime
-        #expect(schedule.next(now: now)?.name == "one")
-        #expect(schedule.next(now: now)?.name == nil)
-        schedule.take(nil, for: one, isRetried: false, now: now)
-        #expect(schedule.next(now: now)?.name == "two")
-        schedule.take(StartLack(.none, "gone"), for: two, isRetried: true, now: now)
-        #expect(schedule.isIdle(now: now) && schedule.lacks.mapValues(\.text) == ["two": "gone"])
+        #expect(schedule.next(now: now)?.resource.name == "one")
+        #expect(schedule.next(now: now) == nil)
+        schedule.take(passed, for: one, now: now)
+        #expect(schedule.isConfirmed("one", on: NodeID(1)) && !schedule.isConfirmed("one", on: NodeID(2)))
+        #expect(schedule.next(now: now)?.resource.name == "two")
+        schedule.take(failed, for: two, now: now)
+        #expect(schedule.isIdle(now: now) && schedule.outcomes.compactMapValues(\.verdict.missing) == ["two": "gone"])
         now = now + StartCheckSchedule.retryInterval
-        #expect(schedule.next(now: now)?.name == "two")
-        // The result for the former definition arrives after a change.
-        schedule.follow([one, Self.process("two", "/bin/other")], now: now)
-        schedule.take(nil, for: two, isRetried: false, now: now)
-        #expect(schedule.lacks["two"]?.source == .unknown && schedule.isIdle(now: now))
+        #expect(schedule.next(now: now)?.resource.name == "two")
+        // The comparison with the former holder ends after a move.
+        schedule.follow([one, Self.process("two", on: 2)], isReconfigured: false, now: now)
+        schedule.take(passed, for: two, now: now)
+        #expect(schedule.outcomes["two"]?.verdict.doubt != nil && schedule.isIdle(now: now))
         #expect(!schedule.isIdle(now: now + StartCheckSchedule.interval))
         schedule.expedite(now: now)
-        #expect(schedule.next(now: now)?.name == "one")
+        #expect(schedule.next(now: now)?.resource.name == "one")
     }
 
     @Test
-    func `Only what no earlier resource can bring is certainly missing`() throws {
-        let address = Resource(
-            name: "vip",
-            kind: .virtualIP(VirtualIP(address: try #require(IPAddress("192.0.2.1")), prefixLength: 24))
-        )
-        var mount = OCFSpecification(provider: "heartbeat", type: "Filesystem")
-        mount.parameters["directory"] = "/etc/app"
-        let earlier = [[], [address], [address, Resource(name: "disk", kind: .ocf(mount))]]
-        func certainty(_ source: StartLack.Source, _ text: String = "/usr/bin/app") -> [Bool] {
-            earlier.map(StartLack(source, text).isCertain)
+    func `A holder that does not run the resource yet is asked again, less and less often`() {
+        var (schedule, times) = (StartCheckSchedule(), [Int]())
+        schedule.follow([Self.process("one")], isReconfigured: true, now: .zero)
+        for second in 0..<200 {
+            guard let subject = schedule.next(now: .zero + .seconds(second)) else { continue }
+            schedule.take(
+                .init(verdict: StandbyVerdict(doubt: "starting")),
+                for: subject,
+                now: .zero + .seconds(second)
+            )
+            times.append(second)
         }
-        #expect(certainty(.none) == [true, true, true] && certainty(.none, "/etc/app/run") == [true, true, false])
-        #expect(certainty(.storage) == [true, true, false] && certainty(.anyResource) == [true, false, false])
-        #expect(certainty(.unknown) == [false, false, false])
+        #expect(times == [2, 4, 8, 16, 32, 64, 124, 184])
+    }
+
+    @Test
+    func `Lasting loss and a black hole are findings, but an outage that has ended is none`() {
+        func findings(_ sample: (Int) -> (loss: Int, mtu: Int, failed: Int)) -> [String] {
+            var watch = LinkQualityWatch()
+            var result: [String] = []
+            for second in 0..<60 {
+                let (loss, mtu, failed) = sample(second)
+                let link = LinkQualityWatch.Sample(
+                    peer: "b",
+                    interface: "eth0",
+                    interfaceMTU: 1500,
+                    loss: loss,
+                    mtu: mtu,
+                    failedMTU: failed
+                )
+                watch.take([link], now: .zero + .seconds(second))
+                if result.isEmpty { result = watch.findings.map { "\(second) \($0.code.rawValue)" } }
+            }
+            return result
+        }
+        #expect(findings { _ in (0, 1500, 3980) } == [])
+        #expect(findings { (180 + $0 % 3 * 20, 1500, 3980) } == ["15 packet-loss"])
+        #expect(findings { (900 - $0 * 15, 1500, 3980) } == [])
+        #expect(findings { _ in (0, 1400, 1430) } == ["15 mtu-mismatch"])
     }
 
     @Test

@@ -25,7 +25,9 @@ struct FailoverProgress {
         // A fenced node may boot and get resources back between two queries.
         if hasRejoined(status) { return [] }
         let remaining: [ResourceName] = status.resources.filter { resource in
+            // Without a fence, nothing will ever confirm the end of an instance on a lost node.
             resource.node == node && resource.managed && resource.state != .stopped
+                && (resource.isUnconfirmed != true || awaitsFence(status))
         }.map(\.name)
         let started: [String: Int] = startedCounts(status)
         let expected: [String: Int] = startedCounts(before, without: stops)
@@ -57,6 +59,15 @@ struct FailoverProgress {
         guard let now = status.nodes.first(where: { $0.name == node }), now.state == .online else { return false }
         return now.incarnation ?? 0 > before.nodes.first { $0.name == node }?.incarnation ?? 0
     }
+
+    /// Whether the cluster has yet to declare the node lost, or to fence it.
+    func awaitsFence(_ status: StatusView) -> Bool {
+        guard !hasRejoined(status), let view = status.nodes.first(where: { $0.name == node }) else { return false }
+        return view.isUnclean == true || [.online, .suspect, .fencing].contains(view.state)
+    }
+
+    /// Whether the node is lost without a fence, which would have powered it on.
+    func isLeftOff(_ status: StatusView) -> Bool { status.nodes.contains { $0.name == node && $0.state == .lost } }
 
     /// Whether every server that was up before the fault is up.
     func areServersBack(_ status: StatusView) -> Bool {

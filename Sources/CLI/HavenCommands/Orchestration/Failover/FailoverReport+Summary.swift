@@ -18,11 +18,16 @@ extension FailoverReport {
             } else {
                 "\(failing == 0 ? "no errors on" : "errors on \(failing) of") \(Self.addresses(Set(all.map(\.address)).count))"
             }
-        var lines: [String] = ["Summary of the \(fault.rawValue) of \(node): \(verdict)"]
+        var lines: [String] = [
+            "Summary of the \(fault == .power ? "power loss" : fault.rawValue) of \(node): \(verdict)"
+        ]
         lines += Self.lines("failover", away ?? []) + Self.lines("failback", back ?? [])
         if !unmeasured.isEmpty {
             let names: [String] = unmeasured.map { $0.listener ?? $0.address }
             lines.append("  skipped, already failing: \(names.listed(atMost: Self.mostNamed))")
+        }
+        if fault == .fence, away != nil {
+            lines.append("  \(node) was told first, and handed over; --fault power measures an unannounced loss")
         }
         return lines
     }
@@ -35,7 +40,8 @@ extension FailoverReport {
         let requests: String = StatusText.count(results.reduce(0) { $0 + $1.requests }, "request")
         let median: String = results.count > 2 ? ", median \(worstFirst[results.count / 2].gapMilliseconds) ms" : ""
         let gap: String = "longest gap \(worst.gapMilliseconds) ms (\(worst.listener ?? worst.address))\(median)"
-        var lines: [String] = ["  \(phase): \(errors) in \(requests); \(gap)"]
+        let slowest: Int64 = results.map(\.slowestMilliseconds).max() ?? 0
+        var lines: [String] = ["  \(phase): \(errors) in \(requests); \(gap); slowest request \(slowest) ms"]
         for result in failing.prefix(mostNamed) {
             let name: String = result.listener.map { "\($0) at \(result.address)" } ?? result.address
             let commonest: String = result.failures.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? ""

@@ -7,7 +7,7 @@ import Primitives
 struct FailoverTest {
     /// How the node is taken out.
     enum Fault: String, CaseIterable, Encodable {
-        case standby, fence
+        case standby, fence, power
 
         /// The default for each wait.
         ///
@@ -54,13 +54,16 @@ struct FailoverTest {
         }
         let status: StatusView = try session.status()
         let configuration: ClusterConfiguration = try session.configuration().0.resolvingFenceHosts(from: status)
-        if options.fault == .fence { try checkFence(of: view.node, options, status, configuration) }
+        if options.fault != .standby { try checkFence(of: view.node, options, status, configuration) }
         var test: FailoverTest = FailoverTest(options, session, view, status, configuration)
         do throws(CommandFailure) {
             try test.perform(configuration.fencingPlan(for: view.node))
         } catch {
             test.report.error = error.message
             try test.printResult()
+            if options.fault == .power, test.report.back == nil {
+                session.printError("note: \(view.node) may still be off; check its power with haven stonith check")
+            }
             throw error
         }
         try test.printResult()
@@ -99,8 +102,9 @@ struct FailoverTest {
         _ status: StatusView,
         _ configuration: ClusterConfiguration
     ) throws(CommandFailure) {
-        let command: String = "haven failover test \(node) --fault fence --yes"
-        if configuration.fencingPlan(for: node).isEmpty, configuration.properties.watchdog == nil {
+        let command: String = "haven failover test \(node) --fault \(options.fault.rawValue) --yes"
+        let hasWatchdog: Bool = options.fault == .fence && configuration.properties.watchdog != nil
+        if configuration.fencingPlan(for: node).isEmpty, !hasWatchdog {
             throw CommandFailure(.failed, "\(node) has no fence device; add one with haven stonith create")
         }
         if status.localNode == node {
@@ -117,7 +121,7 @@ struct FailoverTest {
         for resource in report.stops {
             print("\(resource): cannot run on another node, and stops until \(node) is back")
         }
-        let fault: Supposition = options.fault == .fence ? Supposition(lost: [node]) : Supposition(standby: [node])
+        let fault: Supposition = options.fault == .standby ? Supposition(standby: [node]) : Supposition(lost: [node])
         report.pools = PoolWarnings.announce(fault, session)
         probe.begin()
         defer {
@@ -128,12 +132,17 @@ struct FailoverTest {
         switch options.fault {
         case .standby:
             try standby()
-        case .fence:
-            try session.carryOut(.fence(node: node), printing: print)
+        case .fence, .power:
+            if options.fault == .fence {
+                try session.carryOut(.fence(node: node), printing: print)
+            } else {
+                try cutPower()
+            }
             try measureAway()
             guard plan.levels.isEmpty || plan.levels.indices.contains(where: plan.powersOn) else {
                 return print("\(node) stays off, as configured; power it on to bring it back")
             }
+            if options.fault == .power { try restorePower() }
             try wait(for: "to rejoin; check its power") { [progress] in
                 progress.hasRejoined($0) ? [] : [progress.node]
             }
@@ -173,6 +182,25 @@ struct FailoverTest {
             throw error
         }
         for note in try temporaryStandby.end() { print(note) }
+    }
+
+    private func cutPower() throws(CommandFailure) {
+        let response: AdminResponse = try session.answer(to: .fencing(.setPower(node: node, isOn: false)))
+        guard case .failed(let failure) = response else { return }
+        guard failure.kind == .malformed else { throw CommandFailure(failure) }
+        throw CommandFailure(
+            .failed,
+            "this node's agent is too old for --fault power; restart it, or use --fault fence"
+        )
+    }
+
+    /// A fence powers the node on by itself, but a cluster that needs none would leave it off.
+    private func restorePower() throws(CommandFailure) {
+        try wait(for: "to be fenced; see haven status") { [progress] in progress.awaitsFence($0) ? [progress.node] : []
+        }
+        if progress.isLeftOff(try session.status()) {
+            try session.carryOut(.fencing(.setPower(node: node, isOn: true)), printing: print)
+        }
     }
 
     private mutating func measureAway() throws(CommandFailure) {

@@ -1,13 +1,17 @@
-internal import Processes
+internal import Primitives
 
 /// The mounts of a mount namespace, from its `mountinfo` file in /proc.
 package struct MountTable {
     /// One mount.
     package struct Entry: Equatable {
         package let path: String
-        let options: [Substring]
+        /// `MAJOR:MINOR`.
+        package let device: Substring
+        package let options: [Substring]
+        /// Whether mounts and unmounts below it reach other namespaces.
+        package let isShared: Bool
         package let type: Substring
-        let source: String
+        package let source: String
         /// The options of the file system itself, which name the controllers of a cgroup v1 hierarchy.
         package let superOptions: [Substring]
     }
@@ -17,7 +21,7 @@ package struct MountTable {
     /// In the kernel's order; of several mounts at one path, only the last.
     package private(set) var entries: [Entry] = []
 
-    init(mountInfo: String) {
+    package init(mountInfo: String) {
         for line in mountInfo.split(separator: "\n") {
             let fields: [Substring] = line.split(separator: " ", omittingEmptySubsequences: false)
             guard let dash: Int = fields.firstIndex(of: "-"), dash > 5, dash + 2 < fields.count else { continue }
@@ -25,7 +29,9 @@ package struct MountTable {
             entries.removeAll { $0.path == path }
             let entry: Entry = Entry(
                 path: path,
+                device: fields[2],
                 options: fields[5].split(separator: ","),
+                isShared: fields[6..<dash].contains { $0.hasPrefix("shared:") },
                 type: fields[dash + 1],
                 source: "\(fields[dash + 2])",
                 superOptions: fields.dropFirst(dash + 3).first?.split(separator: ",") ?? []
@@ -40,15 +46,10 @@ package struct MountTable {
         self.init(mountInfo: String(decoding: bytes, as: UTF8.self))
     }
 
-    /// Whether `path` is `directory` or lies below it.
-    static func path(_ path: String, isWithin directory: String) -> Bool {
-        directory == "/" || path == directory || path.hasPrefix(directory + "/")
-    }
-
     /// Those of `paths` that lie below `directory`, but not below another of them that does.
-    static func outermost(_ paths: [String], below directory: String) -> [String] {
-        let inner: Set<String> = Set(paths.filter { $0 != directory && path($0, isWithin: directory) })
-        return inner.filter { one in !inner.contains { $0 != one && path(one, isWithin: $0) } }.sorted()
+    package static func outermost(_ paths: [String], below directory: String) -> [String] {
+        let inner: Set<String> = Set(paths.filter { $0 != directory && AbsolutePath.path($0, isWithin: directory) })
+        return inner.filter { one in !inner.contains { $0 != one && AbsolutePath.path(one, isWithin: $0) } }.sorted()
     }
 
     /// The kernel writes space, tab, newline and backslash as a backslash and three octal digits.

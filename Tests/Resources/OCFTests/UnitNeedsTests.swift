@@ -2,24 +2,7 @@ import OCF
 import Testing
 
 @Suite
-struct StartLackTests {
-    private static let validations: [(Int32, String?, StartLack.Source?)] = [
-        (0, "a warning", nil), (3, nil, nil), (1, nil, .unknown), (6, "cannot bind", .anyResource),
-        (5, "We are not serving [192.0.2.1], hence can not make it a preferred source address", .anyResource),
-        (5, "Config /srv/my.cnf doesn't exist", .storage),
-        (5, "Setup problem: couldn't find command: docker", StartLack.Source.none),
-        (5, "Setup problem: couldn't find command: /srv/bin/app", .storage),
-    ]
-
-    @Test(arguments: validations)
-    func `The code and the reason of a validation say what could still help`(
-        code: Int32,
-        reason: String?,
-        source: StartLack.Source?
-    ) {
-        #expect(StartLack(validation: OCFExitCode(rawValue: code), reason: reason) { _ in .storage }?.source == source)
-    }
-
+struct UnitNeedsTests {
     @Test
     func `A unit needs its programs and its user, unless it brings them along`() {
         let output = """
@@ -33,6 +16,8 @@ struct StartLackTests {
             """
         let needs = UnitNeeds(parsing: output)
         #expect(needs.programs == ["/opt/my app"] && needs.user == "app" && needs.loadState == "loaded")
+        #expect(needs.arguments.count == 2 && needs.mainProcess == nil)
+        #expect(UnitNeeds(parsing: output + "MainPID=7").mainProcess == 7)
         #expect(UnitNeeds(parsing: output + "DynamicUser=yes").user == nil)
         #expect(UnitNeeds(parsing: output + "RootImage=/image").programs.isEmpty)
     }

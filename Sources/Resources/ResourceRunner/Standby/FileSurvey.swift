@@ -1,0 +1,217 @@
+internal import CLinux
+internal import Glibc
+internal import Primitives
+internal import Processes
+internal import StandbyChecks
+
+/// Follows the paths that a resource's definition names, and those in the configuration files among them.
+struct FileSurvey {
+    private struct Reference {
+        var path: String
+        /// Whether it is read, whatever its name.
+        var isConfiguration: Bool
+        /// Whether both nodes get it from the same file on the cluster's disk.
+        var isCommon: Bool = false
+        /// Whether only its directory is named.
+        var isGuess: Bool = false
+    }
+
+    /// What is there is made at run time.
+    private static let volatile: [String] = [
+        "/dev/fd", "/dev/shm", "/proc", "/run", "/sys", "/tmp", "/var/lock", "/var/run", "/var/tmp",
+    ]
+    /// These are the same wherever the package is.
+    private static let packaged: [String] = [
+        "/bin", "/lib", "/sbin", "/usr/bin", "/usr/lib", "/usr/libexec", "/usr/sbin", "/usr/share",
+    ]
+    private static let longestFile: Int = 256 << 10
+    private static let mostPaths: Int = 2048
+    private static let mostEntries: Int = 4096
+    private static let mostSampled: Int = 64
+    private static let mostLinks: Int = 16
+    private static let readTime: Duration = .seconds(5)
+
+    private(set) var files: [String: StartObservation.File] = [:]
+    /// The paths and patterns that were looked for.
+    private(set) var named: Set<String> = []
+    private(set) var users: Set<String> = []
+    private(set) var isIncomplete: Bool = false
+    private let job: StartJob
+    private let service: ServiceProcesses
+    private let mounts: LocalMounts
+    private let isHolder: Bool
+    private var pending: ArraySlice<Reference> = []
+    /// The files that nothing names, and that the service may not read, such as an old copy of its configuration.
+    private var strays: Set<String> = []
+
+    /// `service` is nil on a standby.
+    init(_ job: StartJob, service: ServiceProcesses?) {
+        (self.job, self.service, isHolder) = (job, service ?? ServiceProcesses(), service != nil)
+        mounts = LocalMounts(clusterPaths: job.clusterPaths)
+    }
+
+    /// Adds what a definition names, directly or through its files.
+    mutating func follow(_ definition: ConfigurationReferences) {
+        users.formUnion(definition.users)
+        pending += definition.paths.map { Reference(path: $0.text, isConfiguration: true) }
+        defer { for path in strays { files[path]?.isInput = false } }
+        while let reference: Reference = pending.popFirst() {
+            guard named.count < Self.mostPaths, files.count < StartObservation.mostFiles else {
+                isIncomplete = true
+                return
+            }
+            visit(reference)
+        }
+    }
+
+    /// Adds the programs that run on the holder; one that is elsewhere in the search path counts too.
+    mutating func add(programs: [String: String]) {
+        for (path, name) in programs where !job.earlier.provides(path) && !isVolatile(path) {
+            guard access(path, X_OK) == 0 || !name.contains("/") && Invocation.find(name) != nil else { continue }
+            var file: StartObservation.File = files[path] ?? StartObservation.File(.program)
+            (file.namedAs, file.isOnSharedDisk) = (nil, mounts.sharedMount(of: path) != nil)
+            files[path] = file
+        }
+    }
+
+    /// Adds the holder's files that no file on this node names.
+    mutating func add(common paths: [String]) {
+        for path in paths where files[path] == nil {
+            examine(path, as: nil, Reference(path: path, isConfiguration: false))
+        }
+    }
+
+    /// Where a path leads, also if its end is missing; it stops before the cluster's own mounts and links.
+    static func resolve(_ path: String, _ provisions: Provisions) -> String {
+        var (done, rest, links): (String, [Substring], Int) = ("", path.split(separator: "/"), 0)
+        while !rest.isEmpty, !provisions.provides(done) {
+            done += "/" + rest.removeFirst()
+            guard !provisions.provides(done), links < mostLinks, let target: String = linkTarget(of: done) else {
+                continue
+            }
+            let whole: String = target.hasPrefix("/") ? target : AbsolutePath.parent(of: done) + "/" + target
+            (done, rest, links) = ("", AbsolutePath.normalized(whole).split(separator: "/") + rest, links + 1)
+        }
+        return AbsolutePath.normalized(([done[...]] + rest).joined(separator: "/"))
+    }
+
+    private func isVolatile(_ path: String) -> Bool { AbsolutePath.path(path, isWithinAnyOf: Self.volatile) }
+
+    private mutating func visit(_ reference: Reference) {
+        var path: String = job.earlier.locate(reference.path)
+        // Of a log, only the directory must be there.
+        if path.hasPrefix("/var/log/") { path = "/" + path.split(separator: "/").prefix(3).joined(separator: "/") }
+        guard !isVolatile(path), named.insert(path).inserted else { return }
+        let resolved: String = job.earlier.locate(Self.resolve(path, job.earlier))
+        if job.earlier.provides(resolved) { return readFromClusterDisk(resolved, reference) }
+        let name: String? = reference.isCommon ? nil : path
+        guard let pattern: Substring = path.split(separator: "/").last, pattern.contains(where: "*?[".contains) else {
+            return examine(path, as: name, reference)
+        }
+        let directory: String = AbsolutePath.parent(of: path)
+        guard mounts.sharedMount(of: resolved) == nil else { return }
+        for entry in listDirectory(directory, limit: Self.mostEntries).sorted()
+        where fnmatch(String(pattern), entry, 0) == 0 && files.count < StartObservation.mostFiles {
+            examine("\(directory)/\(entry)", as: name, reference)
+        }
+    }
+
+    private mutating func examine(_ path: String, as name: String?, _ reference: Reference) {
+        var status: stat = stat()
+        if !reference.isGuess {
+            strays.remove(path)
+        } else if files[path] == nil, !ConfigurationReferences.isConventional(path) {
+            strays.insert(path)
+        }
+        let resolved: String = Self.resolve(path, job.earlier)
+        guard files[path] == nil, !job.earlier.provides(resolved), !isVolatile(resolved), stat(path, &status) == 0,
+            let kind: StartObservation.File.Kind = Self.kind(of: status)
+        else { return }
+        let isSystem: Bool = AbsolutePath.path(path, isWithinAnyOf: Provisions.systemDirectories)
+        if kind == .file, !isSystem, isWritten(status) || path.hasPrefix("/var/log/") { return }
+        var file: StartObservation.File = StartObservation.File(kind)
+        let mount: String? = mounts.sharedMount(of: resolved)
+        (file.namedAs, file.isOnSharedDisk) = (name, mount != nil)
+        file.isInput = isSystem || isInput(path, kind, owner: status.st_uid)
+        defer { files[path] = file }
+        guard mount == nil, kind != .device else { return }
+        let isPackaged: Bool = AbsolutePath.path(resolved, isWithinAnyOf: Self.packaged)
+        if kind == .directory {
+            let entries: [String] = listDirectory(path, limit: Self.mostEntries)
+            file.isEmpty = entries.isEmpty
+            let sample: [String] = [path] + entries.prefix(Self.mostSampled).map { "\(path)/\($0)" }
+            if !isSystem, sample.contains(where: { lstat($0, &status) == 0 && isWritten(status) }) {
+                file.isInput = false
+            }
+            if file.isInput, !isPackaged, path.dropFirst().contains("/") {
+                pending += ConfigurationReferences.suffixes.map {
+                    Reference(path: "\(path)/*\($0)", isConfiguration: true, isGuess: true)
+                }
+            }
+            return
+        }
+        guard file.isInput, !isPackaged else { return }
+        let isText: Bool = reference.isConfiguration || ConfigurationReferences.suffixes.contains(where: path.hasSuffix)
+        let text: [UInt8] = isText ? Self.configuration(readRegularFile(path, limit: Self.longestFile) ?? []) : []
+        let permissions: String = "\(status.st_mode) \(UserIdentity.name(of: status.st_uid) ?? "") "
+        file.fingerprint = (Array(permissions.utf8) + text).reduce(0xCBF2_9CE4_8422_2325) {
+            ($0 ^ UInt64($1)) &* 0x100_0000_01B3
+        }
+        add(ConfigurationReferences(in: text, directory: AbsolutePath.parent(of: path)), isCommon: false)
+    }
+
+    /// Whether a file has changed since the service started. Its time may be a tick of the kernel's clock behind.
+    private func isWritten(_ status: stat) -> Bool {
+        let time: Double = Double(status.st_mtim.tv_sec) * 1000 + Double(status.st_mtim.tv_nsec) / 1_000_000
+        return service.started.map { time + 10 >= Double($0) } ?? false
+    }
+
+    /// Whether the service cannot have created something that is outside the system's directories.
+    private func isInput(_ path: String, _ kind: StartObservation.File.Kind, owner: uid_t) -> Bool {
+        switch kind {
+        case .program: return true
+        // An agent's other devices may be those that it assembles.
+        case .device: return job.resource.device == path
+        case .file, .directory:
+            let isState: Bool = path.hasPrefix("/var/") && !AbsolutePath.path(path, isWithin: "/var/www")
+            return !isState && service.users[owner] == nil && (!isHolder || service.started != nil)
+        }
+    }
+
+    /// A `Filesystem` agent kills every process that has a file open on its disk, so a child reads these.
+    private mutating func readFromClusterDisk(_ path: String, _ reference: Reference) {
+        guard isHolder, !reference.isCommon, let find: String = Invocation.find("find") else { return }
+        let own: [String] = reference.isConfiguration ? ["-path", path] : ["-false"]
+        let names: [String] = ConfigurationReferences.suffixes.flatMap { ["-o", "-name", "*\($0)"] }
+        var invocation: Invocation = Invocation(
+            find,
+            [path, "-maxdepth", "1", "-type", "f", "-size", "-\(Self.longestFile)c", "("] + own + names
+                + [")", "-exec", "grep", "-hIv", "^#", "{}", "+"]
+        )
+        (invocation.output, invocation.leftovers) = (.capture(limit: Self.longestFile), .kill)
+        (invocation.environment, invocation.directory) = (["PATH": Invocation.searchPath], "/")
+        let text: [UInt8] = (try? ChildProcess.run(invocation, timeout: Self.readTime))?.output.bytes ?? []
+        add(ConfigurationReferences(in: Self.configuration(text)), isCommon: true)
+    }
+
+    private mutating func add(_ references: ConfigurationReferences, isCommon: Bool) {
+        users.formUnion(references.users.sorted().prefix(max(0, StartObservation.mostUsers - users.count)))
+        pending += references.paths.prefix(max(0, Self.mostPaths - pending.count)).map {
+            Reference(path: $0.text, isConfiguration: $0.isIncluded, isCommon: isCommon)
+        }
+    }
+
+    /// Nothing for a binary file, and for keys and certificates, which may differ between nodes.
+    private static func configuration(_ bytes: [UInt8]) -> [UInt8] {
+        bytes.contains(0) || bytes.firstRange(of: "-----BEGIN ".utf8) != nil ? [] : bytes
+    }
+
+    private static func kind(of status: stat) -> StartObservation.File.Kind? {
+        switch status.st_mode & S_IFMT {
+        case S_IFREG: status.st_mode & 0o111 == 0 ? .file : .program
+        case S_IFDIR: .directory
+        case S_IFBLK: .device
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,138 @@
+public import Primitives
+
+/// What speaks against the start of a resource on a standby: the differences between its observation and the holder's.
+public struct StandbyVerdict: Hashable, Sendable {
+    /// The first reason why the resource would not serve there.
+    public private(set) var missing: String?
+    /// The first reason to doubt that it would.
+    public private(set) var doubt: String?
+
+    /// Nothing speaks against it.
+    public init() {}
+
+    /// A check without a result.
+    public init(doubt: String) { self.doubt = doubt }
+
+    /// Adds a reason.
+    public mutating func add(_ text: String, isCertain: Bool) {
+        if isCertain { missing = missing ?? text } else { doubt = doubt ?? text }
+    }
+
+    /// Adds the differences.
+    ///
+    /// - Parameters:
+    ///   - own: The standby's observation, which covers the files, users, clients and ports of `reference`.
+    ///   - named: The paths and patterns that the standby's own configuration names.
+    ///   - reference: The holder's observation.
+    ///   - holder: Its name.
+    ///   - job: What was observed.
+    public mutating func compare(
+        _ own: StartObservation,
+        naming named: Set<String>,
+        with reference: StartObservation,
+        of holder: NodeName,
+        _ job: StartJob
+    ) {
+        for (path, file) in reference.files.sorted(by: { $0.key < $1.key })
+        where file.namedAs.map(named.contains) != false {
+            compare(own.files[path], with: file, at: path, of: holder, job)
+        }
+        for user in reference.users.subtracting(own.users).sorted() {
+            add("there is no user \(user), as there is on \(holder)", isCertain: true)
+        }
+        for (name, result) in own.validations.sorted(by: { $0.key < $1.key }) {
+            compare(result, of: name, with: reference.validations[name], of: holder, job)
+        }
+        if let network = own.network, let other = reference.network { compare(network, with: other, of: holder, job) }
+        for user in reference.systemUsers.subtracting(own.systemUsers).sorted() {
+            add("there is no system user \(user), as there is on \(holder)", isCertain: false)
+        }
+        if reference.isIncomplete { add("it names more files than are compared", isCertain: false) }
+    }
+
+    private mutating func compare(
+        _ own: StartObservation.File?,
+        with reference: StartObservation.File,
+        at path: String,
+        of holder: NodeName,
+        _ job: StartJob
+    ) {
+        let mayAppear: Bool = reference.kind == .device || reference.isOnSharedDisk
+        let isCertain: Bool =
+            reference.isInput && !job.neighbours.provides(path) && !(mayAppear && job.earlier.isOpenEnded)
+        guard let own else {
+            return add("there is no \(reference.kind) \(path), as there is on \(holder)", isCertain: isCertain)
+        }
+        if reference.kind == .program, own.kind == .file {
+            add("\(path) is not executable, as it is on \(holder)", isCertain: false)
+        } else if own.isEmpty, !reference.isEmpty, reference.isInput {
+            add("\(path) is empty, unlike on \(holder)", isCertain: isCertain && reference.isOnSharedDisk)
+        } else if let fingerprint: UInt64 = reference.fingerprint, own.fingerprint ?? fingerprint != fingerprint {
+            add("\(path) differs from that on \(holder)", isCertain: false)
+        }
+    }
+
+    private mutating func compare(
+        _ own: StartObservation.Validation,
+        of name: String,
+        with reference: StartObservation.Validation?,
+        of holder: NodeName,
+        _ job: StartJob
+    ) {
+        if case .unclear(let reason) = own { add("\(name) \(reason)", isCertain: false) }
+        guard case .failed(let code, let reason) = own else { return }
+        let text: String = "\(name) fails" + (reason.map { ": \($0)" } ?? " with code \(code)")
+        switch reference {
+        case .passed?:
+            // A start makes the service's directories in /run, so only the holder has them.
+            let mayAppear: Bool = job.earlier.isOpenEnded || reason?.contains("/run/") == true
+            add("\(text); it passes on \(holder)", isCertain: !mayAppear)
+        case .failed(code, let other)? where Self.essence(of: other, job) == Self.essence(of: reason, job): break
+        case .failed?: add("\(text); it fails otherwise on \(holder)", isCertain: false)
+        case .unclear?, nil: add("\(text); it has no result on \(holder)", isCertain: false)
+        }
+    }
+
+    private mutating func compare(
+        _ own: StartObservation.Network,
+        with reference: StartObservation.Network,
+        of holder: NodeName,
+        _ job: StartJob
+    ) {
+        for (client, wanted) in reference.routes.sorted(by: { $0.key < $1.key })
+        where !job.earlier.providesRoute(to: client) && !job.neighbours.providesRoute(to: client) {
+            let name: String = "\(client), a client of \(holder)"
+            compare(own.routes[client], with: wanted, to: name, on: own.interface, isUsed: true)
+        }
+        if let wanted = reference.defaultRoute, !job.neighbours.providesRoute(to: .unspecified) {
+            let name: String = "the hosts behind the default route of \(holder)"
+            compare(own.defaultRoute, with: wanted, to: name, on: own.interface, isUsed: false)
+        }
+        let dropped: [UInt16] = reference.silentPorts.filter { !own.silentPorts.contains($0) }
+        if let port: UInt16 = dropped.first {
+            add("its firewall drops TCP port \(port) at \(own.address), unlike that of \(holder)", isCertain: true)
+        }
+    }
+
+    private mutating func compare(
+        _ own: StartObservation.Route?,
+        with reference: StartObservation.Route,
+        to name: String,
+        on interface: String,
+        isUsed: Bool
+    ) {
+        guard let own, reference.exists else { return }
+        if !own.exists {
+            add("there is no route to \(name)", isCertain: isUsed)
+        } else if reference.isAccepted, !own.isAccepted {
+            add("rp_filter on \(interface) would drop the packets of \(name)", isCertain: isUsed)
+        } else if own.gateway != reference.gateway {
+            add("it has another route to \(name)", isCertain: false)
+        }
+    }
+
+    /// A message without what differs in any case: times, process IDs and the nodes' names.
+    private static func essence(of reason: String?, _ job: StartJob) -> String? {
+        reason.map { job.nodes.reduce($0) { $0.replacing($1, with: "") }.filter(\.isLetter) }
+    }
+}
