@@ -1,6 +1,8 @@
 public import Primitives
 
-/// What one node sees of the things that a resource needs. The holder sends its own to a standby, which compares.
+/// What one node sees of the things that a resource needs.
+///
+/// The holder sends its own to a standby, which compares.
 public struct StartObservation: Hashable, Codable, Sendable {
     /// The result of an OCF agent's `validate-all`, or of a `ConfigurationTest`.
     public enum Validation: Hashable, Codable, Sendable {

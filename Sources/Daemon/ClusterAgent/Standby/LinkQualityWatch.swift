@@ -24,7 +24,7 @@ struct LinkQualityWatch {
     }
 
     static let delay: Duration = .seconds(15)
-    /// In thousandths. TCP slows down noticeably above the first; below the second a link counts as clean again.
+    // In thousandths. TCP slows down noticeably above the first; below the second a link counts as clean again.
     private static let seriousLoss: Int = 50
     private static let slightLoss: Int = 20
     private static let leastRises: Int = 4

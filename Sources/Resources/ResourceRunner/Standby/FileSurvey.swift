@@ -160,7 +160,7 @@ struct FileSurvey {
         add(ConfigurationReferences(in: text, directory: AbsolutePath.parent(of: path)), isCommon: false)
     }
 
-    /// Whether a file has changed since the service started. Its time may be a tick of the kernel's clock behind.
+    /// Whether a file has changed since the service started, allowing for a tick of the kernel's clock.
     private func isWritten(_ status: stat) -> Bool {
         let time: Double = Double(status.st_mtim.tv_sec) * 1000 + Double(status.st_mtim.tv_nsec) / 1_000_000
         return service.started.map { time + 10 >= Double($0) } ?? false

@@ -6,7 +6,7 @@ internal import StandbyChecks
 
 /// Observes this node's place in the network of a virtual IP.
 struct NetworkSurvey {
-    /// Reserved addresses, to which only a default route leads. Nothing is sent to them.
+    /// Reserved addresses that only a default route leads to; nothing is sent to them.
     private static let remote: (v4: String, v6: String) = ("192.88.99.1", "3fff::1")
     private static let clientAge: Duration = .seconds(3600)
     private static let mostCandidates: Int = 512
