@@ -2,6 +2,7 @@ import AdminAPI
 import ClusterModel
 import Glibc
 import LoadBalancerModel
+import Primitives
 import Testing
 
 @testable import HavenCommands
@@ -43,6 +44,37 @@ struct EditWarningTests {
         harness.files["/proc/net/tcp"] = "0: 00000000:0051 00000000:0000 0A 0 0 0 0 0 77"
         let result = harness.run("lb listener create api bind=192.0.2.30:81")
         #expect(result.errors.contains("another program on this node listens on 0.0.0.0:81"), "\(result)")
+    }
+
+    @Test(arguments: [("ipmi1", false), ("ipmi2", true)])
+    func `A fence device that rejects its password is a warning`(name: String, isWarned: Bool) {
+        let result = harness.run(
+            "stonith create \(name) fence_ipmilan ip=10.9.0.1 password= pcmk_host_list=controller1"
+        )
+        #expect(result.code == 0 && result.errors.contains("fails on this node: wrong password") == isWarned)
+        #expect(harness.run("stonith update \(name) password=").errors.contains("wrong password") == isWarned)
+    }
+
+    @Test(arguments: [(ServerView.Health.up, "L4OK"), (.down, "L4CON connection refused")])
+    func `A wait reports the first check of a new server`(health: ServerView.Health, reason: String) throws {
+        let endpoint = try #require(Endpoint("192.0.2.2:81"))
+        var queries = 0
+        harness.answer = { request in
+            guard case .loadBalancerStatus = request else { return nil }
+            var listener = exampleStatus().listeners[0]
+            listener.name = "web"
+            listener.servers = [ServerView(name: "a", endpoint: endpoint, health: .down, reason: "L4TOUT")]
+            if harness.configuration.listeners[0].servers.count > 1 {
+                queries += 1
+                let first = ServerView(name: "b", endpoint: endpoint, health: health, reason: reason)
+                listener.servers.append(queries == 1 ? ServerView(name: "b", endpoint: endpoint, health: .up) : first)
+            }
+            let view = LoadBalancerView(node: "controller1", proxyRuns: true, listeners: [listener])
+            return .loadBalancer(LoadBalancerReport(nodes: [view]))
+        }
+        let result = harness.run("lb server add web b 192.0.2.2:81 cookie b check --wait")
+        #expect(result.code == 0 && !result.errors.contains("server web/a at"), "\(result)")
+        #expect(result.errors.contains("server web/b at 192.0.2.2:81 fails its check: \(reason)") == (health == .down))
     }
 
     @Test(arguments: [

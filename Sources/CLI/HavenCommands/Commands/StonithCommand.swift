@@ -64,6 +64,7 @@ struct StonithCommand: ParsableCommand {
             if disabled || given.isEnabled == false { device.disabled = .byOperator }
             try session.edit(.createFenceDevice(device), force: force)
             session.note(given.notes)
+            FirstChecks.warnOfFailedLogin(to: device, session)
         }
     }
 
@@ -100,6 +101,7 @@ struct StonithCommand: ParsableCommand {
             try session.edit(.replaceFenceDevice(device), force: force)
             if let isEnabled: Bool = given.isEnabled { try session.edit(.setFenceDevices([name], enabled: isEnabled)) }
             session.note(given.notes)
+            if given.isEnabled != false { FirstChecks.warnOfFailedLogin(to: device, session) }
         }
     }
 

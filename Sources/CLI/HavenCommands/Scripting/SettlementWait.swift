@@ -74,10 +74,7 @@ final class SettlementWait {
                 switch watch?.observe(reading, now: Clock.monotonic()) {
                 case .pending(let pending): reasons = pending
                 case .settled(let warnings):
-                    let new: [Finding] = servingFindings().filter { !knownFindings.contains($0.id) }
-                    for warning in warnings
-                        + new.prefix(Self.mostReasons).map({ TerminalText.escaped(HealthText.sentence($0)) })
-                    { session.printError("Warning: \(warning)") }
+                    for warning in warnings + newFaults() { session.printError("Warning: \(warning)") }
                     return
                 case .failed(let faults): throw CommandFailure(.failed, Self.text(faults, "the cluster cannot settle"))
                 case .noQuorum, nil: throw isRefused ? Self.tooOld("") : Self.noQuorum
@@ -94,6 +91,17 @@ final class SettlementWait {
             }
             Pause.until(now + min(max((now - start) / 20, Self.shortestInterval), Self.longestInterval))
         }
+    }
+
+    /// What the change has broken for clients, although the cluster has settled.
+    private func newFaults() -> [String] {
+        var faults: [String] = []
+        if let before, !changes.isEmpty, let after: ClusterConfiguration = try? session.configuration().0 {
+            faults = FirstChecks.failedServers(from: before.configuration, to: after, session)
+        }
+        let findings: [Finding] = servingFindings().filter { !knownFindings.contains($0.id) }
+        return (findings.map { HealthText.sentence($0) } + faults).prefix(Self.mostReasons)
+            .map { TerminalText.escaped($0) }
     }
 
     /// The findings about clients that a settled cluster does not serve, or would not after a failover.
