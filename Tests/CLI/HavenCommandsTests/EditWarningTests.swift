@@ -58,6 +58,15 @@ struct EditWarningTests {
     @Test(arguments: [(ServerView.Health.up, "L4OK"), (.down, "L4CON connection refused")])
     func `A wait reports the first check of a new server`(health: ServerView.Health, reason: String) throws {
         let endpoint = try #require(Endpoint("192.0.2.2:81"))
+        // No report yet, that of a former address, none of a check, and the first check.
+        let reports: [(ServerView.Health, String, Milliseconds?)] = [
+            (.up, "unknown", nil), (.down, "L4TOUT", 3_600_000), (.up, "", 0), (health, reason, 0),
+        ]
+        let states = reports.map { health, reason, since in
+            var view = ServerView(name: "b", endpoint: endpoint, health: health, reason: reason)
+            view.since = since
+            return view
+        }
         var queries = 0
         harness.answer = { request in
             guard case .loadBalancerStatus = request else { return nil }
@@ -66,14 +75,13 @@ struct EditWarningTests {
             listener.servers = [ServerView(name: "a", endpoint: endpoint, health: .down, reason: "L4TOUT")]
             if harness.configuration.listeners[0].servers.count > 1 {
                 queries += 1
-                let first = ServerView(name: "b", endpoint: endpoint, health: health, reason: reason)
-                listener.servers.append(queries == 1 ? ServerView(name: "b", endpoint: endpoint, health: .up) : first)
+                listener.servers.append(states[min(queries, states.count) - 1])
             }
             let view = LoadBalancerView(node: "controller1", proxyRuns: true, listeners: [listener])
             return .loadBalancer(LoadBalancerReport(nodes: [view]))
         }
         let result = harness.run("lb server add web b 192.0.2.2:81 cookie b check --wait")
-        #expect(result.code == 0 && !result.errors.contains("server web/a at"), "\(result)")
+        #expect(result.code == 0 && !result.errors.contains("fails its check: L4TOUT"), "\(result)")
         #expect(result.errors.contains("server web/b at 192.0.2.2:81 fails its check: \(reason)") == (health == .down))
     }
 

@@ -10,10 +10,11 @@ enum FirstChecks {
     private static let timeout: Duration = .seconds(3)
     private static let interval: Duration = .milliseconds(100)
 
-    /// One sentence for each new server that fails its first health check on this node.
+    /// One sentence for each new server that fails its first health check on this node; the edit began at `start`.
     static func failedServers(
         from before: ClusterConfiguration,
         to after: ClusterConfiguration,
+        since start: Instant,
         _ session: Session
     ) -> [String] {
         let new: Set<[String]> = checkedServers(of: after).subtracting(checkedServers(of: before))
@@ -24,15 +25,22 @@ enum FirstChecks {
         while !names.isEmpty, Clock.monotonic() < deadline,
             let report: LoadBalancerReport = try? bounded.query(.loadBalancerStatus(listener: nil, everyNode: false))
         {
-            let servers: [(listener: String, view: ServerView)] = report.nodes.flatMap(\.listeners).flatMap { each in
-                each.servers.filter { names.contains([each.name, $0.name]) && $0.isWithdrawn != true }
-                    .map { (each.name, $0) }
+            let age: Milliseconds = Milliseconds((Clock.monotonic() - start).milliseconds)
+            var isPending: Bool = false
+            failures = []
+            for listener in report.nodes.filter(\.proxyRuns).flatMap(\.listeners) {
+                for server in listener.servers where names.contains([listener.name, server.name]) {
+                    if server.isWithdrawn == true { continue }
+                    // An older state is that of the server's former address.
+                    if server.reason.isEmpty || server.since.map({ $0 > age }) != false {
+                        isPending = true
+                    } else if server.health == .down || server.isGoingDown == true {
+                        let name: String = "\(listener.name)/\(server.name) at \(server.path ?? "\(server.endpoint)")"
+                        failures.append("server \(name) fails its check: \(server.reason)")
+                    }
+                }
             }
-            failures = servers.filter { $0.view.health == .down || $0.view.isGoingDown == true }
-                .filter { !$0.view.reason.isEmpty }
-                .map { "server \($0)/\($1.name) at \($1.path ?? "\($1.endpoint)") fails its check: \($1.reason)" }
-            // The reason is empty until the first check has ended.
-            guard servers.contains(where: { $0.view.reason.isEmpty }) else { break }
+            guard isPending else { break }
             Pause.until(Clock.monotonic() + interval)
         }
         return failures

@@ -16,6 +16,7 @@ final class SettlementWait {
     private static let mostReasons: Int = 10
     private static let healthTimeout: Duration = .seconds(3)
 
+    private let began: Instant = Clock.monotonic()
     private let limit: Duration
     private let session: Session
     private let lifecycle: (any AgentLifecycleCommand)?
@@ -97,7 +98,7 @@ final class SettlementWait {
     private func newFaults() -> [String] {
         var faults: [String] = []
         if let before, !changes.isEmpty, let after: ClusterConfiguration = try? session.configuration().0 {
-            faults = FirstChecks.failedServers(from: before.configuration, to: after, session)
+            faults = FirstChecks.failedServers(from: before.configuration, to: after, since: began, session)
         }
         let findings: [Finding] = servingFindings().filter { !knownFindings.contains($0.id) }
         return (findings.map { HealthText.sentence($0) } + faults).prefix(Self.mostReasons)
