@@ -24,6 +24,9 @@ public struct ConfigurationTest: Hashable, Sendable {
     /// Its arguments.
     public let arguments: [String]
 
+    /// What messages call it.
+    public var name: String { "the configuration test of \(program)" }
+
     /// Nil for a resource without a known test.
     public init?(of resource: Resource) {
         let (name, parameters): (String, [String: String])

@@ -2,7 +2,7 @@ public import ClusterModel
 import Primitives
 
 extension Resource {
-    /// The path of the device that an OCF agent's parameter `device` names, also by its label or UUID.
+    /// The device, image or directory that an OCF agent's parameter `device` names, also by its label or UUID.
     public var device: String? {
         guard case .ocf(let agent) = kind, let value: String = agent.parameters["device"] else { return nil }
         let forms: [(prefix: String, directory: String)] = [
@@ -10,7 +10,7 @@ extension Resource {
             ("--uuid", "uuid"), ("PARTUUID=", "partuuid"), ("PARTLABEL=", "partlabel"),
         ]
         guard let form = forms.first(where: { value.hasPrefix($0.prefix) }) else {
-            return value.hasPrefix("/dev/") ? AbsolutePath.normalized(value) : nil
+            return value.hasPrefix("/") && !value.hasPrefix("//") ? AbsolutePath.normalized(value) : nil
         }
         return "/dev/disk/by-\(form.directory)/" + value.dropFirst(form.prefix.count).filter { !" =\"".contains($0) }
     }

@@ -33,15 +33,18 @@ public struct StandbyVerdict: Hashable, Sendable {
         of holder: NodeName,
         _ job: StartJob
     ) {
-        for (path, file) in reference.files.sorted(by: { $0.key < $1.key })
-        where file.namedAs.map(named.contains) != false {
-            compare(own.files[path], with: file, at: path, of: holder, job)
-        }
+        FileComparison(own: own.files, reference: reference.files, named: named, holder: holder, job: job).add(
+            to: &self
+        )
         for user in reference.users.subtracting(own.users).sorted() {
             add("there is no user \(user), as there is on \(holder)", isCertain: true)
         }
+        for (user, id) in own.userIDs.sorted(by: { $0.key < $1.key }) where !job.earlier.mountPoints.isEmpty {
+            guard let other: UInt32 = reference.userIDs[user], other != id else { continue }
+            add("user \(user) has the ID \(id), but \(other) on \(holder) and on its shared disk", isCertain: false)
+        }
         for (name, result) in own.validations.sorted(by: { $0.key < $1.key }) {
-            compare(result, of: name, with: reference.validations[name], of: holder, job)
+            compare(result, of: name, with: reference, of: holder, job)
         }
         if let network = own.network, let other = reference.network { compare(network, with: other, of: holder, job) }
         for user in reference.systemUsers.subtracting(own.systemUsers).sorted() {
@@ -51,43 +54,27 @@ public struct StandbyVerdict: Hashable, Sendable {
     }
 
     private mutating func compare(
-        _ own: StartObservation.File?,
-        with reference: StartObservation.File,
-        at path: String,
-        of holder: NodeName,
-        _ job: StartJob
-    ) {
-        let mayAppear: Bool = reference.kind == .device || reference.isOnSharedDisk
-        let isCertain: Bool =
-            reference.isInput && !job.neighbours.provides(path) && !(mayAppear && job.earlier.isOpenEnded)
-        guard let own else {
-            return add("there is no \(reference.kind) \(path), as there is on \(holder)", isCertain: isCertain)
-        }
-        if reference.kind == .program, own.kind == .file {
-            add("\(path) is not executable, as it is on \(holder)", isCertain: false)
-        } else if own.isEmpty, !reference.isEmpty, reference.isInput {
-            add("\(path) is empty, unlike on \(holder)", isCertain: isCertain && reference.isOnSharedDisk)
-        } else if let fingerprint: UInt64 = reference.fingerprint, own.fingerprint ?? fingerprint != fingerprint {
-            add("\(path) differs from that on \(holder)", isCertain: false)
-        }
-    }
-
-    private mutating func compare(
         _ own: StartObservation.Validation,
         of name: String,
-        with reference: StartObservation.Validation?,
+        with reference: StartObservation,
         of holder: NodeName,
         _ job: StartJob
     ) {
         if case .unclear(let reason) = own { add("\(name) \(reason)", isCertain: false) }
         guard case .failed(let code, let reason) = own else { return }
         let text: String = "\(name) fails" + (reason.map { ": \($0)" } ?? " with code \(code)")
-        switch reference {
+        switch reference.validations[name] {
         case .passed?:
             // A start makes the service's directories in /run, so only the holder has them.
             let mayAppear: Bool = job.earlier.isOpenEnded || reason?.contains("/run/") == true
             add("\(text); it passes on \(holder)", isCertain: !mayAppear)
-        case .failed(code, let other)? where Self.essence(of: other, job) == Self.essence(of: reason, job): break
+        case .failed(code, let other)? where Self.essence(of: other, job) == Self.essence(of: reason, job):
+            // The holder's service shows that the failure is harmless only if it has started with these files.
+            let edited: [String] = reference.files.filter { $1.isChanged && $1.fingerprint != nil }.map(\.key)
+            guard let path: String = edited.min(), ConfigurationTest(of: job.resource)?.name ?? name == name else {
+                return
+            }
+            add("\(text); it fails on \(holder) too, where \(path) has changed since the start", isCertain: false)
         case .failed?: add("\(text); it fails otherwise on \(holder)", isCertain: false)
         case .unclear?, nil: add("\(text); it has no result on \(holder)", isCertain: false)
         }
@@ -110,7 +97,11 @@ public struct StandbyVerdict: Hashable, Sendable {
         }
         let dropped: [UInt16] = reference.silentPorts.filter { !own.silentPorts.contains($0) }
         if let port: UInt16 = dropped.first {
-            add("its firewall drops TCP port \(port) at \(own.address), unlike that of \(holder)", isCertain: true)
+            let text: String = "its firewall drops TCP port \(port) at \(own.address), unlike that of \(holder)"
+            add(text, isCertain: !own.hasAddressRule)
+        }
+        if let port: UInt16 = own.resetPorts.first {
+            add("a rule of its firewall may reject TCP port \(port) with a reset", isCertain: false)
         }
     }
 

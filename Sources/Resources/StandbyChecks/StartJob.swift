@@ -17,7 +17,9 @@ public struct StartJob: Hashable, Sendable {
     public var services: [Resource] = []
     /// For a virtual IP, the ports of its listeners.
     public var ports: [UInt16] = []
-    /// For a virtual IP, all addresses that are not a node's own.
+    /// The resources that run on the standby, and that may stop to let this one start.
+    public var residents: [Resource] = []
+    /// All addresses that are not a node's own.
     public var virtualAddresses: Set<IPAddress> = []
 
     /// A resource that stands alone.

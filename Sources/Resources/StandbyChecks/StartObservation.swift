@@ -19,6 +19,26 @@ public struct StartObservation: Hashable, Codable, Sendable {
             case file, program, directory, device
         }
 
+        /// Who may use it.
+        public struct Access: Hashable, Codable, Sendable, CustomStringConvertible {
+            /// The user's name.
+            public var owner: String
+            /// The group's name.
+            public var group: String
+            /// The permission bits.
+            public var mode: UInt16
+
+            /// States all.
+            public init(owner: String, group: String, mode: UInt16) {
+                (self.owner, self.group, self.mode) = (owner, group, mode)
+            }
+
+            /// As in `root:adm 640`.
+            public var description: String { "\(owner):\(group) \(String(mode, radix: 8))" }
+
+            var isPublic: Bool { mode & 0o004 != 0 }
+        }
+
         /// What it is.
         public var kind: Kind
         /// The path or pattern that a standby must name too for the file to count; nil if it counts in any case.
@@ -29,8 +49,26 @@ public struct StartObservation: Hashable, Codable, Sendable {
         public var isOnSharedDisk: Bool = false
         /// Whether it is a directory without entries.
         public var isEmpty: Bool = false
-        /// A hash of the permissions, and of the content if it is a configuration file.
+        /// A hash of a configuration file, or the size of a program.
         public var fingerprint: UInt64?
+        /// Nil for a file of a package, and on a shared disk.
+        public var access: Access?
+        /// Whether the service runs as its owner.
+        public var isOwnedByService: Bool = false
+        /// Whether it, or one of its entries, has changed since the service started.
+        public var isChanged: Bool = false
+        /// Whether it is a directory on a full or read-only file system.
+        public var isUnwritable: Bool = false
+        /// Whether it is a certificate that has expired; nil for another file.
+        public var isExpired: Bool?
+        /// The names in a directory; the holder sends only a part of them.
+        public var entries: Set<String> = []
+        /// Those that have another owner than the directory.
+        public var foreignEntries: Set<String> = []
+        /// Whether the service reads the entries, as modules or documents.
+        public var needsEntries: Bool = false
+        /// The shared libraries of a program that are not found.
+        public var missingLibraries: Set<String> = []
 
         /// A file that counts in any case.
         public init(_ kind: Kind) { self.kind = kind }
@@ -65,6 +103,12 @@ public struct StartObservation: Hashable, Codable, Sendable {
         public var defaultRoute: Route?
         /// The service's ports at which the other node's own address neither accepts nor refuses a connection.
         public var silentPorts: [UInt16] = []
+        /// Those at which it refuses one, because the port is closed or because its firewall sends a reset.
+        public var refusedPorts: [UInt16] = []
+        /// The ports that a rule of this node's firewall may answer with a reset.
+        public var resetPorts: [UInt16] = []
+        /// Whether this node's firewall has a rule for the virtual IP, which a probe of its own address does not meet.
+        public var hasAddressRule: Bool = false
 
         /// A network without clients.
         public init(interface: String, mtu: Int, address: IPAddress) {
@@ -87,6 +131,10 @@ public struct StartObservation: Hashable, Codable, Sendable {
     public var programs: [String: String] = [:]
     /// The accounts that the service runs as, or that its configuration names.
     public var users: Set<String> = []
+    /// Their numbers, which own the files on a shared disk.
+    public var userIDs: [String: UInt32] = [:]
+    /// Where the service alone listens for TCP connections, apart from the node's own addresses.
+    public var endpoints: [Endpoint] = []
     /// The accounts that packages have created; a program may have the name of one built in.
     public var systemUsers: Set<String> = []
     /// Nil unless the resource is a virtual IP in whose network the node has an address.

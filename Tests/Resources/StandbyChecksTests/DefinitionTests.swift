@@ -1,4 +1,5 @@
 import ClusterModel
+import Primitives
 import StandbyChecks
 import Testing
 
@@ -26,6 +27,28 @@ struct DefinitionTests {
     func `A file system needs its device, and makes its mount point`(device: String) {
         let resource = agent("Filesystem", ["device": device, "directory": "/srv/data"])
         #expect(resource.references().paths.map(\.text) == ["/dev/disk/by-label/data"])
+    }
+
+    @Test(arguments: [("/mnt/source/", ["/mnt/source"]), ("//files/share", []), ("files:/export", [])])
+    func `A bind mount needs its source, and a network file system nothing local`(device: String, paths: [String]) {
+        #expect(agent("Filesystem", ["device": device]).references().paths.map(\.text) == paths)
+    }
+
+    @Test(arguments: [
+        ("\t\ttcp dport { 22, 80 } reject with tcp reset", true), ("\t\ttcp dport 113 reject with tcp reset", false),
+        ("-A INPUT -p tcp -j REJECT --reject-with tcp-reset", true), ("\t\ttcp dport 80 reject", false),
+        ("-A INPUT -p tcp -m tcp --dport 1:1024 -j REJECT --reject-with tcp-reset", true),
+    ])
+    func `A firewall's resets are found in either syntax`(rule: String, resets: Bool) {
+        #expect(FirewallRules(rule).mayReset(80) == resets)
+    }
+
+    @Test
+    func `Haven's own tables are no rule for an address`() throws {
+        let address = try #require(IPAddress("192.0.2.3"))
+        let own = "table inet haven {\n\telements = { 192.0.2.3 }\n}\n"
+        #expect(!FirewallRules(own + "-A INPUT -d 192.0.2.30/32 -j ACCEPT").names(address))
+        #expect(FirewallRules(own + "-A INPUT -d 192.0.2.3/32 -j ACCEPT").names(address))
     }
 
     @Test

@@ -62,6 +62,73 @@ struct StandbyVerdictTests {
     }
 
     @Test
+    mutating func `A failure on both nodes is a doubt once the holder's files have changed`() {
+        own.validations["the configuration test of nginx"] = .failed(code: 1, reason: "unknown directive")
+        own.validations["its agent's validate-all"] = .failed(code: 1, reason: "bad URL")
+        holder.validations = own.validations
+        var file = StartObservation.File(.file)
+        file.fingerprint = 1
+        (own.files["/etc/a.conf"], holder.files["/etc/a.conf"]) = (file, file)
+        #expect(result == "ok")
+        holder.files["/etc/a.conf"]?.isChanged = true
+        #expect(result.hasPrefix("doubt") && result.contains("directive; it fails on a too, where /etc/a.conf"))
+    }
+
+    @Test
+    mutating func `An included file may have another name`() {
+        var file = StartObservation.File(.file)
+        (file.namedAs, file.fingerprint, named) = ("/etc/web/*", 1, ["/etc/web/*"])
+        holder.files["/etc/web/a"] = file
+        #expect(result.hasPrefix("missing"))
+        own.files["/etc/web/b"] = file
+        #expect(result == "ok")
+        own.files["/etc/web/b"]?.fingerprint = 2
+        #expect(result == "doubt: there is no file /etc/web/a, as there is on a")
+        own.files["/etc/web/a"] = file
+        #expect(result == "doubt: it has /etc/web/b, unlike a")
+    }
+
+    @Test
+    mutating func `Owners count where the service depends on them`() {
+        var directory = StartObservation.File(.directory)
+        directory.access = .init(owner: "app", group: "app", mode: 0o755)
+        (directory.entries, directory.isChanged) = (["data"], true)
+        (own.files["/srv/app"], holder.files["/srv/app"]) = (directory, directory)
+        own.files["/srv/app"]?.access = .init(owner: "root", group: "root", mode: 0o755)
+        #expect(result == "ok")
+        holder.files["/srv/app"]?.isOwnedByService = true
+        #expect(result == "doubt: /srv/app is root:root 755, but app:app 755 on a")
+        job.resource.kind = .process(.init(command: ["/bin/app"], user: "app"))
+        #expect(result.hasPrefix("missing"))
+        own.files["/srv/app"] = directory
+        own.files["/srv/app"]?.foreignEntries = ["data"]
+        #expect(result == "doubt: /srv/app/data has another owner than on a")
+        own.files["/srv/app"] = directory
+        (own.userIDs, holder.userIDs) = (["app": 998], ["app": 999])
+        #expect(result == "ok")
+        job.earlier = Provisions(of: [agent("Filesystem", ["directory": "/srv/data"])])
+        #expect(result.hasPrefix("doubt: user app has the ID 998, but 999 on a"))
+    }
+
+    @Test
+    mutating func `Libraries, modules, certificates and free space are compared`() {
+        var file = StartObservation.File(.file)
+        (file.missingLibraries, file.isExpired, file.entries) = (["libown.so"], false, ["a.py"])
+        (file.needsEntries, file.isInput) = (true, false)
+        holder.files["/x"] = file
+        func verdict(_ change: (inout StartObservation.File) -> Void) -> String {
+            own.files["/x"] = file
+            change(&own.files["/x", default: file])
+            return result
+        }
+        #expect(verdict { _ in } == "ok")
+        #expect(verdict { $0.missingLibraries.insert("libz.so") }.hasPrefix("missing: /x lacks the library libz.so"))
+        #expect(verdict { $0.isExpired = true }.hasPrefix("missing: the certificate /x has expired"))
+        #expect(verdict { $0.entries = ["b.py"] }.hasPrefix("doubt: there is no /x/a.py"))
+        #expect(verdict { $0.isUnwritable = true }.hasPrefix("doubt: the file system of /x is full"))
+    }
+
+    @Test
     mutating func `A device is missing unless an earlier resource may bring it`() {
         holder.files["/dev/sdb"] = StartObservation.File(.device)
         job.earlier = Provisions(of: [agent("Filesystem", ["directory": "/srv"])])
@@ -116,8 +183,12 @@ struct StandbyVerdictTests {
         holder.network?.silentPorts = [22, 443]
         own.network?.silentPorts = [22]
         #expect(result == "missing: its firewall drops TCP port 443 at 192.0.2.2, unlike that of a")
+        own.network?.hasAddressRule = true
+        #expect(result.hasPrefix("doubt: its firewall drops"))
         own.network?.silentPorts = [22, 443]
         #expect(result == "ok")
+        own.network?.resetPorts = [80]
+        #expect(result == "doubt: a rule of its firewall may reject TCP port 80 with a reset")
     }
 
     @Test(

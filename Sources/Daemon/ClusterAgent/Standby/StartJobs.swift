@@ -38,10 +38,11 @@ struct StartJobs {
         job.nodes = configuration.nodes.map(\.name).sorted { $0.count > $1.count }
         job.neighbours = Provisions(of: companions)
         job.clusterPaths = all.mountPoints + all.links.keys.sorted()
+        job.virtualAddresses = Set(configuration.resources.compactMap(\.heldAddress))
+        job.residents = configuration.resources.filter { running.contains($0.name) && !$0.isAddress }
         guard let address: IPAddress = resource.virtualAddress else { return job }
         job.services = companions.filter { !$0.isAddress }
         job.ports = configuration.listeners.flatMap(\.binds).filter { $0.accepts(address) }.map(\.port)
-        job.virtualAddresses = Set(configuration.resources.compactMap(\.heldAddress))
         return job
     }
 }

@@ -99,7 +99,7 @@ struct PlacementGap {
         case .standbyAfterFailure(let failed): return cleaning(failed)
         case .health(let score), .nodeCheck(_, let score): return score < Score(0) ? repair : nil
         case .obstructed where core.reports[id]?.health?.takeover?.missing[resource] != nil:
-            return (.unready, "provide it on \(node)\(pin)", nil)
+            return (.unready, "correct that on \(node)\(pin)", nil)
         case .obstructed, .unready: return repair
         case .unavailable, .takesNothingNew, .maintenance, .standby, .stickiness, .ordered, .unmanaged, .colocation,
             .follower, .enoughCopies:

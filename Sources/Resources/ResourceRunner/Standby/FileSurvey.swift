@@ -14,6 +14,10 @@ struct FileSurvey {
         var isCommon: Bool = false
         /// Whether only its directory is named.
         var isGuess: Bool = false
+        /// Whether the service may do without it, whatever its name.
+        var isOptional: Bool = false
+        /// Whether it is a directory from which an interpreter loads modules.
+        var hasModules: Bool = false
     }
 
     /// What is there is made at run time.
@@ -28,6 +32,9 @@ struct FileSurvey {
     private static let mostPaths: Int = 2048
     private static let mostEntries: Int = 4096
     private static let mostSampled: Int = 64
+    private static let mostSentEntries: Int = 1024
+    /// What a service or an editor leaves in a directory.
+    private static let leftovers: [String] = [".log", ".pid", ".bak", "~", "-info", "__pycache__", "lost+found"]
     private static let mostLinks: Int = 16
     private static let readTime: Duration = .seconds(5)
 
@@ -40,6 +47,8 @@ struct FileSurvey {
     private let service: ServiceProcesses
     private let mounts: LocalMounts
     private let isHolder: Bool
+    private var details: FileDetails = FileDetails()
+    private var sentEntries: Int = 0
     private var pending: ArraySlice<Reference> = []
     /// The files that nothing names, and that the service may not read, such as an old copy of its configuration.
     private var strays: Set<String> = []
@@ -51,27 +60,37 @@ struct FileSurvey {
     }
 
     /// Adds what a definition names, directly or through its files.
-    mutating func follow(_ definition: ConfigurationReferences) {
+    mutating func follow(_ definition: ConfigurationReferences, optional: [String] = []) {
         users.formUnion(definition.users)
-        pending += definition.paths.map { Reference(path: $0.text, isConfiguration: true) }
-        defer { for path in strays { files[path]?.isInput = false } }
-        while let reference: Reference = pending.popFirst() {
-            guard named.count < Self.mostPaths, files.count < StartObservation.mostFiles else {
-                isIncomplete = true
-                return
-            }
-            visit(reference)
+        // A script loads its modules from its own directory.
+        for path in definition.paths.map(\.text) where Self.isScript(path) {
+            let directory: String = AbsolutePath.parent(of: path)
+            guard Self.isSiteDirectory(directory) else { continue }
+            pending.append(Reference(path: directory, isConfiguration: false, hasModules: true))
         }
+        pending += definition.paths.map { Reference(path: $0.text, isConfiguration: true) }
+        pending += optional.map { Reference(path: $0, isConfiguration: true, isOptional: true) }
+        visitPending()
     }
 
     /// Adds the programs that run on the holder; one that is elsewhere in the search path counts too.
     mutating func add(programs: [String: String]) {
-        for (path, name) in programs where !job.earlier.provides(path) && !isVolatile(path) {
-            guard access(path, X_OK) == 0 || !name.contains("/") && Invocation.find(name) != nil else { continue }
+        for (path, name) in programs.sorted(by: { $0.key < $1.key })
+        where !job.earlier.provides(path) && !isVolatile(path) {
+            let isPresent: Bool = access(path, X_OK) == 0
+            guard isPresent || !name.contains("/") && Invocation.find(name) != nil else { continue }
             var file: StartObservation.File = files[path] ?? StartObservation.File(.program)
             (file.namedAs, file.isOnSharedDisk) = (nil, mounts.sharedMount(of: path) != nil)
+            var status: stat = stat()
+            if isPresent, !file.isOnSharedDisk, stat(path, &status) == 0 {
+                (file.fingerprint, file.missingLibraries) = (UInt64(status.st_size), details.missingLibraries(of: path))
+            }
             files[path] = file
+            pending += Self.moduleDirectories(of: path).map {
+                Reference(path: $0, isConfiguration: false, isOptional: true, hasModules: true)
+            }
         }
+        visitPending()
     }
 
     /// Adds the holder's files that no file on this node names.
@@ -93,6 +112,32 @@ struct FileSurvey {
             (done, rest, links) = ("", AbsolutePath.normalized(whole).split(separator: "/") + rest, links + 1)
         }
         return AbsolutePath.normalized(([done[...]] + rest).joined(separator: "/"))
+    }
+
+    private static func isScript(_ path: String) -> Bool {
+        [".py", ".pl", ".rb", ".js", ".php", ".jar"].contains(where: path.hasSuffix)
+    }
+
+    /// Whether a directory holds what a site has put there for one purpose.
+    private static func isSiteDirectory(_ path: String) -> Bool {
+        path.dropFirst().contains("/") && !AbsolutePath.path(path, isWithinAnyOf: Provisions.systemDirectories)
+    }
+
+    private static func moduleDirectories(of program: String) -> [String] {
+        guard let name: Substring = program.split(separator: "/").last, name.hasPrefix("python") else { return [] }
+        return ["/usr/lib/python3/dist-packages", "/usr/local/lib/\(name)/dist-packages"]
+            + ["/usr/lib", "/usr/lib64", "/usr/local/lib"].map { "\($0)/\(name)/site-packages" }
+    }
+
+    private mutating func visitPending() {
+        defer { for path in strays { files[path]?.isInput = false } }
+        while let reference: Reference = pending.popFirst() {
+            guard named.count < Self.mostPaths, files.count < StartObservation.mostFiles else {
+                isIncomplete = true
+                return
+            }
+            visit(reference)
+        }
     }
 
     private func isVolatile(_ path: String) -> Bool { AbsolutePath.path(path, isWithinAnyOf: Self.volatile) }
@@ -118,9 +163,9 @@ struct FileSurvey {
 
     private mutating func examine(_ path: String, as name: String?, _ reference: Reference) {
         var status: stat = stat()
-        if !reference.isGuess {
+        if !reference.isGuess, !reference.isOptional {
             strays.remove(path)
-        } else if files[path] == nil, !ConfigurationReferences.isConventional(path) {
+        } else if files[path] == nil, reference.isOptional || !ConfigurationReferences.isConventional(path) {
             strays.insert(path)
         }
         let resolved: String = Self.resolve(path, job.earlier)
@@ -128,35 +173,58 @@ struct FileSurvey {
             let kind: StartObservation.File.Kind = Self.kind(of: status)
         else { return }
         let isSystem: Bool = AbsolutePath.path(path, isWithinAnyOf: Provisions.systemDirectories)
-        if kind == .file, !isSystem, isWritten(status) || path.hasPrefix("/var/log/") { return }
+        let isConfiguration: Bool = ConfigurationReferences.suffixes.contains(where: path.hasSuffix)
         var file: StartObservation.File = StartObservation.File(kind)
+        file.isChanged = isWritten(status)
+        let isOutput: Bool = kind == .file && !isSystem && (file.isChanged || path.hasPrefix("/var/log/"))
+        if isOutput, !isConfiguration { return }
         let mount: String? = mounts.sharedMount(of: resolved)
         (file.namedAs, file.isOnSharedDisk) = (name, mount != nil)
-        file.isInput = isSystem || isInput(path, kind, owner: status.st_uid)
+        file.isInput = isSystem || !isOutput && isInput(path, kind, owner: status.st_uid)
+        file.isOwnedByService = service.users[status.st_uid] != nil
         defer { files[path] = file }
         guard mount == nil, kind != .device else { return }
         let isPackaged: Bool = AbsolutePath.path(resolved, isWithinAnyOf: Self.packaged)
+        if !isPackaged { file.access = details.access(status) }
         if kind == .directory {
-            let entries: [String] = listDirectory(path, limit: Self.mostEntries)
-            file.isEmpty = entries.isEmpty
-            let sample: [String] = [path] + entries.prefix(Self.mostSampled).map { "\(path)/\($0)" }
-            if !isSystem, sample.contains(where: { lstat($0, &status) == 0 && isWritten(status) }) {
-                file.isInput = false
+            list(path, owner: status.st_uid, into: &file, hasModules: reference.hasModules)
+            guard !isPackaged, path.dropFirst().contains("/"), !path.hasPrefix("/var/log") else { return }
+            pending += ConfigurationReferences.suffixes.map {
+                Reference(path: "\(path)/*\($0)", isConfiguration: true, isGuess: true)
             }
-            if file.isInput, !isPackaged, path.dropFirst().contains("/") {
-                pending += ConfigurationReferences.suffixes.map {
-                    Reference(path: "\(path)/*\($0)", isConfiguration: true, isGuess: true)
-                }
-            }
-            return
+        } else if !isPackaged, file.isInput || isConfiguration || file.isOwnedByService && !file.isChanged {
+            read(path, into: &file, isText: isConfiguration || reference.isConfiguration && file.isInput)
         }
-        guard file.isInput, !isPackaged else { return }
-        let isText: Bool = reference.isConfiguration || ConfigurationReferences.suffixes.contains(where: path.hasSuffix)
-        let text: [UInt8] = isText ? Self.configuration(readRegularFile(path, limit: Self.longestFile) ?? []) : []
-        let permissions: String = "\(status.st_mode) \(UserIdentity.name(of: status.st_uid) ?? "") "
-        file.fingerprint = (Array(permissions.utf8) + text).reduce(0xCBF2_9CE4_8422_2325) {
-            ($0 ^ UInt64($1)) &* 0x100_0000_01B3
+    }
+
+    private mutating func list(_ path: String, owner: uid_t, into file: inout StartObservation.File, hasModules: Bool) {
+        let entries: [String] = listDirectory(path, limit: Self.mostEntries).sorted()
+        (file.isEmpty, file.isUnwritable) = (entries.isEmpty, FileDetails.isUnwritable(path))
+        guard hasModules || !AbsolutePath.path(path, isWithinAnyOf: Provisions.systemDirectories) else { return }
+        var status: stat = stat()
+        for entry in entries.prefix(Self.mostSampled) where lstat("\(path)/\(entry)", &status) == 0 {
+            if isWritten(status) { file.isChanged = true }
+            if status.st_uid != owner { file.foreignEntries.insert(entry) }
         }
+        if file.isChanged, job.resource.device != path { file.isInput = false }
+        file.needsEntries = hasModules || file.isInput && Self.isSiteDirectory(path)
+        guard !isHolder || file.needsEntries || file.isOwnedByService else { return }
+        // Messages quote the names, so they must not be able to drive a terminal.
+        let wanted: [String] = entries.filter { entry in
+            !Self.leftovers.contains(where: entry.hasSuffix) && entry.utf8.allSatisfy { (0x20..<0x7F).contains($0) }
+        }
+        let limit: Int = min(hasModules ? .max : Self.mostSampled, Self.mostSentEntries - sentEntries)
+        file.entries = Set(isHolder ? wanted.prefix(limit) : wanted[...])
+        if isHolder { sentEntries += file.entries.count }
+    }
+
+    private mutating func read(_ path: String, into file: inout StartObservation.File, isText: Bool) {
+        guard isText || [".pem", ".crt", ".cer"].contains(where: path.hasSuffix) else { return }
+        let bytes: [UInt8] = readRegularFile(path, limit: Self.longestFile) ?? []
+        if bytes.firstRange(of: "-----BEGIN CERTIFICATE".utf8) != nil { file.isExpired = details.isExpired(path) }
+        let text: [UInt8] = Self.configuration(bytes)
+        guard isText, text.count == bytes.count else { return }
+        file.fingerprint = text.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         add(ConfigurationReferences(in: text, directory: AbsolutePath.parent(of: path)), isCommon: false)
     }
 
@@ -168,10 +236,11 @@ struct FileSurvey {
 
     /// Whether the service cannot have created something that is outside the system's directories.
     private func isInput(_ path: String, _ kind: StartObservation.File.Kind, owner: uid_t) -> Bool {
+        if job.resource.device == path { return true }
         switch kind {
         case .program: return true
         // An agent's other devices may be those that it assembles.
-        case .device: return job.resource.device == path
+        case .device: return false
         case .file, .directory:
             let isState: Bool = path.hasPrefix("/var/") && !AbsolutePath.path(path, isWithin: "/var/www")
             return !isState && service.users[owner] == nil && (!isHolder || service.started != nil)

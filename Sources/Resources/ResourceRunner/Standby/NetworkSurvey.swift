@@ -77,11 +77,21 @@ struct NetworkSurvey {
     mutating func probe(_ ports: [UInt16], at peer: IPAddress) {
         for port in Set(ports).sorted().prefix(Self.mostPorts) where network.silentPorts.count < Self.mostSilentPorts {
             let target: Endpoint = Endpoint(address: peer, port: port)
-            let isSilent: Bool = (0..<Self.probeTries).allSatisfy { _ in
-                (try? HandshakeProbe.reply(of: target, within: Self.probeTimeout)) == .silence
+            var reply: HandshakeProbe.Reply? = .silence
+            for _ in 0..<Self.probeTries where reply == .silence {
+                reply = try? HandshakeProbe.reply(of: target, within: Self.probeTimeout)
             }
-            if isSilent { network.silentPorts.append(port) }
+            if reply == .silence { network.silentPorts.append(port) }
+            if reply == .refused { network.refusedPorts.append(port) }
         }
+    }
+
+    /// On a standby: adds the rules of its firewall that could mislead the holder's probes.
+    mutating func addRules(for probed: StartObservation.Network) {
+        if probed.silentPorts.isEmpty, probed.refusedPorts.isEmpty { return }
+        let rules: FirewallRules = FirewallListing.current(for: virtual)
+        network.resetPorts = probed.refusedPorts.filter(rules.mayReset)
+        network.hasAddressRule = rules.names(virtual)
     }
 
     /// Nil for one of this node's addresses, and if the kernel does not answer.

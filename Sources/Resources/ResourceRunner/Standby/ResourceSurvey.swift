@@ -1,6 +1,7 @@
 internal import CLinux
 internal import ClusterModel
 internal import LinuxIO
+internal import Netlink
 internal import OCF
 internal import Primitives
 internal import Processes
@@ -19,6 +20,8 @@ struct ResourceSurvey {
     let job: StartJob
     private let settings: RunnerSettings
     private var references: ConfigurationReferences
+    /// The files that adapt a unit to the site.
+    private var unitFiles: [String] = []
     private var network: NetworkSurvey?
 
     /// Reads the definition; `validates` also has an OCF agent validate the node.
@@ -53,10 +56,15 @@ struct ResourceSurvey {
         } else if !job.resource.isAddress {
             let service: ServiceProcesses = processes(of: [job.resource])
             var files: FileSurvey = FileSurvey(job, service: service)
-            files.follow(references)
+            files.follow(references, optional: unitFiles)
             files.add(programs: service.programs)
             take(files, users: files.users.union(service.users.values))
             observation.programs = service.programs
+            // systemd holds the socket of a socket unit on every node.
+            let sockets: Set<UInt32> = service.sockets.subtracting(ServiceProcesses.sockets(of: [1]))
+            if !sockets.isEmpty {
+                observation.endpoints = PortSurvey(virtualAddresses: job.virtualAddresses).endpoints(of: sockets)
+            }
             observation.systemUsers = service.started == nil ? [] : Self.systemUsers()
         }
         observation.wallClock = Clock.wallMilliseconds()
@@ -67,20 +75,31 @@ struct ResourceSurvey {
         if var survey: NetworkSurvey = network, let other: StartObservation.Network = reference.network {
             survey.add(clients: other.routes.keys)
             survey.probe(other.silentPorts, at: other.address)
+            survey.addRules(for: other)
             observation.network = survey.network
         } else if !job.resource.isAddress {
             var files: FileSurvey = FileSurvey(job, service: nil)
-            files.follow(references)
+            files.follow(references, optional: unitFiles)
             files.add(programs: reference.programs)
             files.add(common: reference.files.filter { $1.namedAs == nil }.keys.sorted())
             take(files, users: reference.users)
             observation.systemUsers = reference.systemUsers.filter(Self.exists)
+            require(free: reference.endpoints)
         }
+    }
+
+    private mutating func require(free endpoints: [Endpoint]) {
+        guard !endpoints.isEmpty,
+            let other = PortSurvey(virtualAddresses: job.virtualAddresses).conflict(with: endpoints)
+        else { return }
+        let isResident: Bool = processes(of: job.residents + [job.resource]).sockets.contains(other.inode)
+        verdict.add("another \(isResident ? "resource" : "program") listens on \(other.local)", isCertain: !isResident)
     }
 
     private mutating func take(_ files: FileSurvey, users: Set<String>) {
         (observation.files, observation.isIncomplete, named) = (files.files, files.isIncomplete, files.named)
-        observation.users = users.filter(Self.exists)
+        for user in users { observation.userIDs[user] = (try? UserIdentity(named: user))?.user }
+        observation.users = Set(observation.userIDs.keys)
     }
 
     private func processes(of resources: [Resource]) -> ServiceProcesses {
@@ -130,6 +149,8 @@ struct ResourceSurvey {
             let name: Substring = unit.name.prefix { $0 != "." && $0 != "@" }
             let lines: [String] = needs.arguments + ["/etc/\(name)", "/etc/\(name).conf"]
             references = ConfigurationReferences(in: Array(lines.joined(separator: "\n").utf8))
+            let path: String = "/etc/systemd/system/\(unit.name.contains(".") ? unit.name : unit.name + ".service")"
+            unitFiles = [path, "\(path).d/*.conf", "/etc/default/\(name)", "/etc/sysconfig/\(name)"]
         case "not-found": lack("there is no unit \(unit.name)", at: "/etc/systemd/system/\(unit.name)")
         default: verdict.add("systemd cannot load \(unit.name) (\(state))", isCertain: true)
         }
@@ -169,7 +190,7 @@ struct ResourceSurvey {
         var invocation: Invocation = Invocation(program, test.arguments)
         (invocation.environment, invocation.directory) = (["PATH": Invocation.searchPath, "LC_ALL": "C"], "/")
         invocation.output = .discard
-        validate("the configuration test of \(test.program)", invocation, passing: [0]) {
+        validate(test.name, invocation, passing: [0]) {
             UnitLog.lastError(in: $0.text)
         }
     }

@@ -42,7 +42,9 @@ struct ServiceProcesses {
     }
 
     /// The inodes of their sockets.
-    var sockets: Set<UInt32> {
+    var sockets: Set<UInt32> { Self.sockets(of: processes) }
+
+    static func sockets(of processes: [Int32]) -> Set<UInt32> {
         Set(
             processes.flatMap { pid in
                 listDirectory("/proc/\(pid)/fd").prefix(Self.mostDescriptors).compactMap { number -> UInt32? in

@@ -57,6 +57,32 @@ def mount_point(path: str) -> Defect:
     return Defect("mount-point", f"rm -r {path}")
 
 
+def _filter(name: str, rule: str) -> Defect:
+    chain = f"type filter hook input priority 0; iifname eth0 {rule}"
+    return Defect(name, f"nft 'table inet site {{ chain input {{ {chain}; }}; }}'")
+
+
 def firewall(port: int) -> Defect:
-    chain = f"type filter hook input priority 0; iifname eth0 tcp dport {port} drop"
-    return Defect("firewall", f"nft 'table inet site {{ chain input {{ {chain}; }}; }}'")
+    return _filter("firewall", f"tcp dport {port} drop")
+
+
+def reset(port: int) -> Defect:
+    return _filter("reset", f"tcp dport {port} reject with tcp reset")
+
+
+def only_at(address: str, port: int) -> Defect:
+    """Harmless: the firewall admits the port at the virtual IP alone."""
+    return _filter("address-rule", f"ip daddr != {address} tcp dport {port} drop")
+
+
+def renamed(path: str) -> Defect:
+    """Harmless for a file that a pattern includes."""
+    return Defect("renamed", f"mv {path} {path}-2")
+
+
+def taken(port: int) -> Defect:
+    return Defect("port", f"setsid -f socat TCP-LISTEN:{port},fork,reuseaddr EXEC:true >/dev/null 2>&1")
+
+
+def owner(path: str) -> Defect:
+    return Defect("owner", f"chown -R root: {path} && chmod go= {path}")

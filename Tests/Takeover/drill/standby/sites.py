@@ -12,7 +12,12 @@ from .defects import (
     configuration,
     firewall,
     mount_point,
+    only_at,
+    owner,
     package,
+    renamed,
+    reset,
+    taken,
     user,
 )
 
@@ -96,6 +101,8 @@ WEB_SITES: tuple[Site, ...] = (
             *configuration("/etc/apache2/sites-enabled/site.conf"),
             certificate(PEM),
             mount_point("/srv/www"),
+            taken(443),
+            reset(443),
         ),
         f"{PAGE} && a2enmod -q ssl && "
         + write(
@@ -121,6 +128,9 @@ WEB_SITES: tuple[Site, ...] = (
             *configuration("/etc/nginx/sites-enabled/site"),
             certificate(PEM),
             mount_point("/srv/www"),
+            taken(443),
+            only_at(ADDRESS, 443),
+            renamed("/etc/nginx/sites-enabled/site"),
         ),
         f"{PAGE} && "
         + write(
@@ -369,8 +379,8 @@ NATIVE_SITES: tuple[Site, ...] = (
         (VIP, 'App process command="/opt/app/run /etc/app/app.conf" user=app'),
         8000,
         page(8000),
-        SCRIPT_DEFECTS,
-        SCRIPT,
+        (*SCRIPT_DEFECTS, taken(8000), owner("/etc/app/app.conf")),
+        f"{SCRIPT} && chown app: /etc/app/app.conf",
     ),
     Site(
         "listener",
