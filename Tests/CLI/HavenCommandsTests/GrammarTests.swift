@@ -228,7 +228,7 @@ struct GrammarTests {
             cluster.run("stonith history").output == """
                 controller2 at 2026-11-22 18:04:05 UTC: off and verified after 3.2s by pdu-a and pdu-b from controller1, \
                 2 attempts failed before (the node is lost)
-                controller3 at 2026-11-22 18:03:20 UTC: off and verified after 0.0s \
+                controller3 at 2026-11-22 18:03:20 UTC: confirmed as off \
                 (an operator confirmed it, user 1000 on controller1)
                 """
         )

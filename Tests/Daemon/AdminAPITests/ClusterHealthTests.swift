@@ -84,6 +84,8 @@ struct ClusterHealthTests {
     @Test
     func `Degraded but serving is a warning`() throws {
         #expect(try verdict { $0.nodes[2].state = .fenced } == "1 node c is OFFLINE (fenced)")
+        let confirmed = try verdict { ($0.nodes[2].state, $0.nodes[2].isConfirmedOff) = (.fenced, true) }
+        #expect(confirmed == "1 node c is OFFLINE (confirmed off)")
         #expect(
             try verdict { ($0.nodes[2].state, $0.nodes[2].isUnclean) = (.lost, true) }
                 == "1 node c is OFFLINE (UNCLEAN)"

@@ -51,6 +51,9 @@ extension IntegrationTests {
             let said = try cluster.haven("ctl2", "stonith", "confirm", "ctl1", "ctl3", "--yes")
             #expect(said.contains("the cluster has quorum without ctl1, ctl3") && !said.contains("off too"), "\(said)")
             try cluster.haven("ctl2", "property", "set", "stonith-timeout=66s")
+            try cluster.waitUntil("neither is shown as verified", on: "ctl2") {
+                $0.nodes.filter { $0.isConfirmedOff == true }.map(\.name) == ["ctl1", "ctl3"]
+            }
             #expect(try cluster.haven("ctl2", "quorum", "unblock", "ctl1", "--yes").contains("has quorum without ctl1"))
             for host in ["ctl1", "ctl3"] { try cluster.lab.power(.on, host) }
             try expectAll(cluster, "stonith-timeout", "66s")

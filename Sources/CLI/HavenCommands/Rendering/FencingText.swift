@@ -12,6 +12,7 @@ enum FencingText {
         var outcome =
             switch record.outcome {
             case .ordered: "under way"
+            case .verified where record.isConfirmation: "confirmed as off"
             case .verified: "off and verified\(took)"
             case .failed(let reason): "FAILED\(took) - \(reason)"
             }

@@ -82,7 +82,7 @@ extension HealthFindings {
         case .online: nil
         case .suspect: "is missing heartbeats"
         case .pending: "has not joined"
-        case .fenced: "is OFFLINE (fenced)"
+        case .fenced: node.isConfirmedOff == true ? "is OFFLINE (confirmed off)" : "is OFFLINE (fenced)"
         case .fencing: node.isOffline ? "is OFFLINE (being fenced)" : "is being fenced"
         case .lost: "is OFFLINE" + (node.isStopped == true ? " (stopped)" : node.isUnclean == true ? " (UNCLEAN)" : "")
         }

@@ -214,6 +214,8 @@ public struct NodeView: Hashable, Codable, Sendable {
     public var isUnclean: Bool?
     /// Whether it is offline because its agent was stopped cleanly; nil for no.
     public var isStopped: Bool?
+    /// Whether it counts as fenced only because an operator confirmed that it is off; nil for no.
+    public var isConfirmedOff: Bool?
 
     /// Whether it is down or unreachable, fenced or not.
     public var isOffline: Bool {

@@ -29,6 +29,7 @@ struct ClusterStateDocument: Encodable {
         let isOffline: Bool
         let isUnclean: Bool?
         let isStopped: Bool?
+        let isConfirmedOff: Bool?
         let standby: Bool
         let maintenance: Bool
         let isVoter: Bool
@@ -128,6 +129,7 @@ extension ClusterStateDocument.Node {
         isOffline = view.isOffline
         isUnclean = view.isUnclean
         isStopped = view.isStopped
+        isConfirmedOff = view.isConfirmedOff
         standby = view.standby
         maintenance = view.maintenance
         self.isVoter = isVoter

@@ -152,6 +152,7 @@ struct StatusBuilder {
         view.role = node.role
         view.isUnclean = standing.isUnclean
         view.isStopped = standing.isStopped ? true : nil
+        view.isConfirmedOff = standing.state == .fenced && state.fences[node.id]?.isConfirmation == true ? true : nil
         if node.id == core.id {
             view.incarnation = core.incarnation
             view.level = core.level

@@ -23,6 +23,7 @@ function nodeState(node) {
   if (node.isUnclean && node.state !== 'fencing') {
     return { level: 'critical', text: `UNCLEAN (${node.isOffline ? 'offline' : 'online'})` };
   }
+  if (node.isConfirmedOff) return { level: 'critical', text: 'OFFLINE (confirmed off)' };
   if (node.isStopped) return { level: 'warning', text: 'OFFLINE (stopped)' };
   if (node.state === 'online' && node.maintenance) return { level: 'idle', text: 'Maintenance' };
   if (node.state === 'online' && node.standby) return { level: 'idle', text: 'Standby' };

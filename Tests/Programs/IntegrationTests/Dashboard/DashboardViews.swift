@@ -94,12 +94,15 @@ struct DashboardViews {
             """
             const resource = { name: 'db', state: 'blocked', isUnconfirmed: true, enabled: true, failures: [] };
             const failover = { detectedAt: 1, fenceVerifiedAt: 2, isFenceConfirmed: true, resources: [] };
-            return draw(resourcesView({ cluster: { ...client.cluster.data, resources: [resource] } })) +
+            const nodes = [{ ...client.cluster.data.nodes[0], state: 'fenced', isConfirmedOff: true }];
+            const cluster = { ...client.cluster.data, nodes, resources: [resource] };
+            return draw(resourcesView({ cluster })) + draw(nodesView({ cluster })) +
               draw(failoverView(failover, 3));
             """
         )
         #expect(text.contains("UNKNOWN (may still run)") && text.contains("Confirmed off"), "\(text)")
         #expect(!text.contains("Stopped") && !text.contains("verified"), "\(text)")
+        #expect(text.contains("OFFLINE (confirmed off)") && !text.contains("(fenced)"), "\(text)")
     }
 
     private func equalForecastsAreJoined() throws {
