@@ -25,7 +25,9 @@ public struct ConfigurationReferences: Hashable, Sendable {
 
     /// Reads a text; included paths may be relative to `directory`.
     public init(in text: [UInt8], directory: String? = nil) {
-        for line in text.split(separator: UInt8(ascii: "\n")) where line.first != UInt8(ascii: ";") {
+        // A script's first line names its interpreter.
+        for line in text.trimmingPrefix("#!".utf8).split(separator: UInt8(ascii: "\n"))
+        where line.first != UInt8(ascii: ";") {
             let words: [String] = line.prefix { $0 != UInt8(ascii: "#") }.split(
                 whereSeparator: Self.separators.contains
             )

@@ -24,7 +24,10 @@ extension Resource {
             lines = process.command + [process.directory ?? ""] + process.environment.values.sorted()
         case .ocf(let agent):
             var parameters: [String: String] = defaults.merging(agent.parameters) { $1 }
-            if agent.type == "Filesystem" { (parameters["device"], parameters["directory"]) = (nil, nil) }
+            if agent.type == "Filesystem" {
+                (parameters["device"], parameters["directory"]) = (nil, nil)
+                parameters["helper"] = parameters["fstype"].map { "/sbin/mount.\($0)" }
+            }
             if agent.type == "symlink" { parameters["link"] = parameters["link"].map(AbsolutePath.parent) }
             lines = parameters.map { "\($0.key)=\($0.value)" }.sorted() + [device ?? ""]
         }

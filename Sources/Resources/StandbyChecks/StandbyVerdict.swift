@@ -50,6 +50,10 @@ public struct StandbyVerdict: Hashable, Sendable {
         for user in reference.systemUsers.subtracting(own.systemUsers).sorted() {
             add("there is no system user \(user), as there is on \(holder)", isCertain: false)
         }
+        for (name, value) in own.settings.sorted(by: { $0.key < $1.key }) {
+            guard let other: String = reference.settings[name], other != value else { continue }
+            add("\(name) is \(value), but \(other) on \(holder)", isCertain: false)
+        }
         if reference.isIncomplete { add("it names more files than are compared", isCertain: false) }
     }
 

@@ -139,6 +139,8 @@ public struct StartObservation: Hashable, Codable, Sendable {
     public var systemUsers: Set<String> = []
     /// Nil unless the resource is a virtual IP in whose network the node has an address.
     public var network: Network?
+    /// Kernel settings, by their names in `sysctl`.
+    public var settings: [String: String] = [:]
     /// In milliseconds since 1970.
     public var wallClock: Int64 = 0
 

@@ -44,6 +44,13 @@ struct DefinitionTests {
     }
 
     @Test
+    func `A script needs its interpreter, and a file system its mount helper`() {
+        let script = ConfigurationReferences(in: Array("#!/opt/venv/bin/python3 -u\n#!/no\n".utf8))
+        #expect(script.paths.map(\.text) == ["/opt/venv/bin/python3"])
+        #expect(agent("Filesystem", ["fstype": "nfs"]).references().paths.map(\.text) == ["/sbin/mount.nfs"])
+    }
+
+    @Test
     func `Haven's own tables are no rule for an address`() throws {
         let address = try #require(IPAddress("192.0.2.3"))
         let own = "table inet haven {\n\telements = { 192.0.2.3 }\n}\n"

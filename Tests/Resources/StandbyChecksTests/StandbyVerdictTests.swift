@@ -75,6 +75,12 @@ struct StandbyVerdictTests {
     }
 
     @Test
+    mutating func `A kernel setting that differs is a doubt`() {
+        (own.settings, holder.settings) = (["a.b": "1", "c": "1024", "d": "1"], ["a.b": "1", "c": "80"])
+        #expect(result == "doubt: c is 1024, but 80 on a")
+    }
+
+    @Test
     mutating func `An included file may have another name`() {
         var file = StartObservation.File(.file)
         (file.namedAs, file.fingerprint, named) = ("/etc/web/*", 1, ["/etc/web/*"])

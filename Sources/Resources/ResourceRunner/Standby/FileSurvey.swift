@@ -86,7 +86,7 @@ struct FileSurvey {
                 (file.fingerprint, file.missingLibraries) = (UInt64(status.st_size), details.missingLibraries(of: path))
             }
             files[path] = file
-            pending += Self.moduleDirectories(of: path).map {
+            pending += moduleDirectories(of: path).map {
                 Reference(path: $0, isConfiguration: false, isOptional: true, hasModules: true)
             }
         }
@@ -123,8 +123,12 @@ struct FileSurvey {
         path.dropFirst().contains("/") && !AbsolutePath.path(path, isWithinAnyOf: Provisions.systemDirectories)
     }
 
-    private static func moduleDirectories(of program: String) -> [String] {
+    private func moduleDirectories(of program: String) -> [String] {
         guard let name: Substring = program.split(separator: "/").last, name.hasPrefix("python") else { return [] }
+        let environments: [String] = files.keys.sorted().compactMap { path in
+            path.firstRange(of: "/bin/python").map { "\(path[..<$0.lowerBound])/lib" }
+        }.filter(Self.isSiteDirectory)
+        guard environments.isEmpty else { return environments.map { "\($0)/\(name)/site-packages" } }
         return ["/usr/lib/python3/dist-packages", "/usr/local/lib/\(name)/dist-packages"]
             + ["/usr/lib", "/usr/lib64", "/usr/local/lib"].map { "\($0)/\(name)/site-packages" }
     }

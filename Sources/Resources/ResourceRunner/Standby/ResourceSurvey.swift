@@ -11,6 +11,7 @@ internal import StandbyChecks
 struct ResourceSurvey {
     /// The highest ID of an account that a package creates.
     private static let lastSystemUser: Int = 999
+    private static let mostRequiredUnits: Int = 8
     private static let longestUserTable: Int = 1 << 20
 
     /// What the definition itself demands and this node lacks; the holder has all of it.
@@ -67,11 +68,13 @@ struct ResourceSurvey {
             }
             observation.systemUsers = service.started == nil ? [] : Self.systemUsers()
         }
+        observation.settings = KernelSettings.read(for: job.resource)
         observation.wallClock = Clock.wallMilliseconds()
     }
 
     /// Completes the observation on a standby, for everything that the holder has seen.
     mutating func observeAsStandby(_ reference: StartObservation) {
+        observation.settings = KernelSettings.read(for: job.resource)
         if var survey: NetworkSurvey = network, let other: StartObservation.Network = reference.network {
             survey.add(clients: other.routes.keys)
             survey.probe(other.silentPorts, at: other.address)
@@ -145,6 +148,7 @@ struct ResourceSurvey {
         case "loaded":
             for program in needs.programs { require(program, "program") }
             require(user: needs.user)
+            require(units: needs.requiredUnits)
             // By convention a package's configuration is there, and its unit does not say so.
             let name: Substring = unit.name.prefix { $0 != "." && $0 != "@" }
             let lines: [String] = needs.arguments + ["/etc/\(name)", "/etc/\(name).conf"]
@@ -153,6 +157,23 @@ struct ResourceSurvey {
             unitFiles = [path, "\(path).d/*.conf", "/etc/default/\(name)", "/etc/sysconfig/\(name)"]
         case "not-found": lack("there is no unit \(unit.name)", at: "/etc/systemd/system/\(unit.name)")
         default: verdict.add("systemd cannot load \(unit.name) (\(state))", isCertain: true)
+        }
+    }
+
+    /// Follows the dependencies that systemd would start first.
+    private mutating func require(units: [String]) {
+        var (pending, seen): (ArraySlice<String>, Set<String>) = (units[...], [])
+        while seen.count < Self.mostRequiredUnits, let name: String = pending.popFirst() {
+            guard seen.insert(name).inserted, let needs: UnitNeeds = needs(of: SystemdUnit(name)),
+                let state: String = needs.loadState
+            else { continue }
+            pending += needs.requiredUnits
+            for program in needs.programs { require(program, "program") }
+            require(user: needs.user)
+            // A mount gets its unit when a resource mounts it.
+            let isMount: Bool = name.hasSuffix(".mount")
+            if state == "loaded" || isMount && !job.earlier.mountPoints.isEmpty { continue }
+            verdict.add("it requires the unit \(name), which is \(state)", isCertain: !isMount)
         }
     }
 

@@ -40,6 +40,10 @@ def package(program: str) -> Defect:
     )
 
 
+def unit_file(name: str, unit: str) -> Defect:
+    return Defect(name, f"rm /etc/systemd/system/{unit}.service && systemctl daemon-reload")
+
+
 def user(name: str) -> Defect:
     return Defect("user", f"id {name} && sed -i '/^{name}:/d' /etc/passwd")
 

@@ -18,6 +18,7 @@ from .defects import (
     renamed,
     reset,
     taken,
+    unit_file,
     user,
 )
 
@@ -368,9 +369,18 @@ NATIVE_SITES: tuple[Site, ...] = (
         (VIP, "App systemd:app"),
         8000,
         page(8000),
-        (*SCRIPT_DEFECTS, Defect("unit-file", "rm /etc/systemd/system/app.service && systemctl daemon-reload")),
+        (*SCRIPT_DEFECTS, unit_file("unit-file", "app"), unit_file("required-unit", "helper")),
         f"{SCRIPT} && "
-        + write("/etc/systemd/system/app.service", "[Service]", "User=app", "ExecStart=/opt/app/run /etc/app/app.conf")
+        + write("/etc/systemd/system/helper.service", "[Service]", "Type=oneshot", "ExecStart=/bin/true")
+        + " && "
+        + write(
+            "/etc/systemd/system/app.service",
+            "[Unit]",
+            "Requires=helper.service",
+            "[Service]",
+            "User=app",
+            "ExecStart=/opt/app/run /etc/app/app.conf",
+        )
         + " && systemctl daemon-reload",
         has_systemd=True,
     ),
@@ -379,8 +389,8 @@ NATIVE_SITES: tuple[Site, ...] = (
         (VIP, 'App process command="/opt/app/run /etc/app/app.conf" user=app'),
         8000,
         page(8000),
-        (*SCRIPT_DEFECTS, taken(8000), owner("/etc/app/app.conf")),
-        f"{SCRIPT} && chown app: /etc/app/app.conf",
+        (*SCRIPT_DEFECTS, taken(8000), owner("/etc/app/app.conf"), Defect("interpreter", "ln -sf none /opt/app/sh")),
+        f"{SCRIPT} && chown app: /etc/app/app.conf && ln -s /bin/sh /opt/app && sed -i 1s,/bin,/opt/app, /opt/app/run",
     ),
     Site(
         "listener",
