@@ -3,7 +3,7 @@ public struct UnitNeeds: Hashable, Sendable {
     /// The properties to ask for.
     public static let properties: String =
         "LoadState,ExecStart,ExecStartPre,User,DynamicUser,RootDirectory,RootImage,EnvironmentFiles,WorkingDirectory,MainPID"
-        + ",Requires,Requisite,BindsTo"
+        + ",Requires,Requisite,BindsTo,RuntimeDirectory"
 
     /// `loaded`, or why systemd cannot use the unit; nil if it did not say.
     public let loadState: String?
@@ -15,6 +15,8 @@ public struct UnitNeeds: Hashable, Sendable {
     public let arguments: [String]
     /// The services, sockets and mounts without which it does not start.
     public let requiredUnits: [String]
+    /// Whether systemd or an earlier command may make its directories in `/run`.
+    public let isPrepared: Bool
     /// Nil unless it runs.
     public let mainProcess: Int32?
 
@@ -28,6 +30,7 @@ public struct UnitNeeds: Hashable, Sendable {
         loadState = values("LoadState").first.map(String.init)
         user = hasOwnRoot || values("DynamicUser") == ["yes"] ? nil : values("User").first.map(String.init)
         mainProcess = values("MainPID").first.flatMap { $0 == "0" ? nil : Int32($0) }
+        isPrepared = !(values("RuntimeDirectory") + values("ExecStartPre")).isEmpty
         requiredUnits = ["Requires", "Requisite", "BindsTo"].flatMap(values).flatMap { $0.split(separator: " ") }
             .filter { [".service", ".socket", ".mount"].contains(where: $0.hasSuffix) && $0 != "-.mount" }
             .map(String.init)

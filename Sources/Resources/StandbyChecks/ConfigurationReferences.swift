@@ -1,4 +1,4 @@
-import Primitives
+public import Primitives
 
 /// The paths and accounts that a configuration file, a command line or a list of parameters names.
 ///
@@ -22,6 +22,8 @@ public struct ConfigurationReferences: Hashable, Sendable {
     public private(set) var paths: [Path] = []
     /// The words that follow a keyword such as `user` or `uid`.
     public private(set) var users: Set<String> = []
+    /// The IPv4 addresses.
+    public private(set) var addresses: Set<IPAddress> = []
 
     /// Reads a text; included paths may be relative to `directory`.
     public init(in text: [UInt8], directory: String? = nil) {
@@ -41,6 +43,8 @@ public struct ConfigurationReferences: Hashable, Sendable {
                     add("\(directory)/\(word)", isIncluded: true)
                 } else if index > 0, Self.introducesUser(words[index - 1].lowercased()) {
                     users.insert(word)
+                } else if word.first?.isNumber == true, let address: IPAddress = IPAddress(word) {
+                    addresses.insert(address)
                 }
             }
         }

@@ -61,10 +61,9 @@ struct FileComparison {
         }
     }
 
-    /// An agent or a unit may correct the owner at the start, or open the file as root; a process does neither.
     private func isDenied(_ access: File.Access, _ wanted: File) -> Bool {
-        guard case .process(let process) = job.resource.kind, let other: File.Access = wanted.access,
-            process.user == other.owner, access.owner == "root", access.group == "root"
+        guard let user: String = job.resource.processUser, user == wanted.access?.owner, user != "root",
+            access.owner == "root", access.group == "root"
         else { return false }
         return !access.isPublic || wanted.kind == .directory && wanted.isChanged && access.mode & 0o002 == 0
     }

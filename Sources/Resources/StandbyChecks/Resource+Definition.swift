@@ -15,6 +15,9 @@ extension Resource {
         return "/dev/disk/by-\(form.directory)/" + value.dropFirst(form.prefix.count).filter { !" =\"".contains($0) }
     }
 
+    /// The user of a `process`; an agent or a unit may correct an owner at the start, or open a file as root.
+    var processUser: String? { if case .process(let process) = kind { process.user } else { nil } }
+
     /// What its definition names and does not create; `defaults` are those of its agent's parameters.
     public func references(defaults: [String: String] = [:]) -> ConfigurationReferences {
         var lines: [String] = []

@@ -43,6 +43,14 @@ public struct StandbyVerdict: Hashable, Sendable {
             guard let other: UInt32 = reference.userIDs[user], other != id else { continue }
             add("user \(user) has the ID \(id), but \(other) on \(holder) and on its shared disk", isCertain: false)
         }
+        for (user, groups) in own.groups.sorted(by: { $0.key < $1.key }) {
+            guard let group: String = reference.groups[user]?.subtracting(groups).min() else { continue }
+            let isNeeded: Bool = own.files.values.contains { file in
+                file.isInput && file.access.map { $0.group == group && $0.owner != user && !$0.isPublic } == true
+            }
+            let isCertain: Bool = isNeeded && job.resource.processUser == user
+            add("user \(user) is not in the group \(group), as on \(holder)", isCertain: isCertain)
+        }
         for (name, result) in own.validations.sorted(by: { $0.key < $1.key }) {
             compare(result, of: name, with: reference, of: holder, job)
         }

@@ -133,6 +133,10 @@ public struct StartObservation: Hashable, Codable, Sendable {
     public var users: Set<String> = []
     /// Their numbers, which own the files on a shared disk.
     public var userIDs: [String: UInt32] = [:]
+    /// The names of their groups.
+    public var groups: [String: Set<String>] = [:]
+    /// The node's own addresses at which the service listens.
+    public var boundAddresses: Set<IPAddress> = []
     /// Where the service alone listens for TCP connections, apart from the node's own addresses.
     public var endpoints: [Endpoint] = []
     /// The accounts that packages have created; a program may have the name of one built in.

@@ -18,6 +18,9 @@ struct UnitNeedsTests {
         #expect(needs.programs == ["/opt/my app"] && needs.user == "app" && needs.loadState == "loaded")
         #expect(needs.arguments.count == 2 && needs.mainProcess == nil)
         let required = UnitNeeds(parsing: output + "Requires=system.slice db.service -.mount\nBindsTo=srv.mount")
+        #expect(
+            !UnitNeeds(parsing: "RuntimeDirectory=").isPrepared && UnitNeeds(parsing: "RuntimeDirectory=a").isPrepared
+        )
         #expect(required.requiredUnits == ["db.service", "srv.mount"])
         #expect(UnitNeeds(parsing: output + "MainPID=7").mainProcess == 7)
         #expect(UnitNeeds(parsing: output + "DynamicUser=yes").user == nil)

@@ -98,6 +98,24 @@ struct StartCheckerTests {
         #expect(inputs == [true, true, false])
     }
 
+    @Test(
+        .enabled(if: geteuid() == 0),
+        arguments: [("/opt", false, true), ("/run", false, false), ("/run", true, true)]
+    )
+    func `The directory of a file that the service makes is observed`(
+        root: String,
+        inRuntime: Bool,
+        counts: Bool
+    ) throws {
+        let scratch = try TemporaryDirectory(in: root)
+        defer { withExtendedLifetime(scratch) {} }
+        var survey = FileSurvey(StartJob(fileSystem(at: "/srv")), service: nil)
+        survey.follow(ConfigurationReferences(in: Array("log \(scratch.path)/new.log 192.0.2.1:514".utf8)))
+        survey.addParents(inRuntime: inRuntime)
+        #expect(Array(survey.files.keys) == (counts ? [scratch.path] : []))
+        #expect(survey.addresses.map(\.description) == ["192.0.2.1"])
+    }
+
     @Test
     func `A disk that the cluster may move is never shown, and never kept mounted`() {
         func mounts(propagation: String) -> LocalMounts {

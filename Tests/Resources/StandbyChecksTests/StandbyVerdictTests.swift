@@ -110,6 +110,12 @@ struct StandbyVerdictTests {
         own.files["/srv/app"]?.foreignEntries = ["data"]
         #expect(result == "doubt: /srv/app/data has another owner than on a")
         own.files["/srv/app"] = directory
+        (own.groups, holder.groups) = (["app": ["app", "adm"]], ["app": ["app", "ssl-cert"]])
+        #expect(result == "doubt: user app is not in the group ssl-cert, as on a")
+        own.files["/etc/key"] = StartObservation.File(.file)
+        own.files["/etc/key"]?.access = .init(owner: "root", group: "ssl-cert", mode: 0o640)
+        #expect(result.hasPrefix("missing: user app is not in the group"))
+        own.groups = holder.groups
         (own.userIDs, holder.userIDs) = (["app": 998], ["app": 999])
         #expect(result == "ok")
         job.earlier = Provisions(of: [agent("Filesystem", ["directory": "/srv/data"])])

@@ -52,7 +52,7 @@ struct FileDetails {
         return try? ChildProcess.run(invocation, timeout: Self.timeout)
     }
 
-    private static func name(ofGroup id: gid_t) -> String? {
+    static func name(ofGroup id: gid_t) -> String? {
         var entry: group = group()
         var found: UnsafeMutablePointer<group>?
         return withUnsafeTemporaryAllocation(of: CChar.self, capacity: 16_384) { buffer in

@@ -42,12 +42,15 @@ struct FileSurvey {
     /// The paths and patterns that were looked for.
     private(set) var named: Set<String> = []
     private(set) var users: Set<String> = []
+    private(set) var addresses: Set<IPAddress> = []
     private(set) var isIncomplete: Bool = false
     private let job: StartJob
     private let service: ServiceProcesses
     private let mounts: LocalMounts
     private let isHolder: Bool
     private var details: FileDetails = FileDetails()
+    /// The directories of the named paths; the service may make a file, but seldom the directory for it.
+    private var parents: Set<String> = []
     private var sentEntries: Int = 0
     private var pending: ArraySlice<Reference> = []
     /// The files that nothing names, and that the service may not read, such as an old copy of its configuration.
@@ -62,6 +65,7 @@ struct FileSurvey {
     /// Adds what a definition names, directly or through its files.
     mutating func follow(_ definition: ConfigurationReferences, optional: [String] = []) {
         users.formUnion(definition.users)
+        addresses.formUnion(definition.addresses)
         // A script loads its modules from its own directory.
         for path in definition.paths.map(\.text) where Self.isScript(path) {
             let directory: String = AbsolutePath.parent(of: path)
@@ -91,6 +95,23 @@ struct FileSurvey {
             }
         }
         visitPending()
+    }
+
+    /// Adds the directories of the paths that were followed; `inRuntime` includes those in `/run`.
+    mutating func addParents(inRuntime: Bool) {
+        for path in parents.sorted() where files[path] == nil && files.count < StartObservation.mostFiles {
+            let resolved: String = job.earlier.locate(Self.resolve(path, job.earlier))
+            let isWanted: Bool = !isVolatile(resolved) || inRuntime && resolved.hasPrefix("/run/")
+            guard isWanted, !job.earlier.provides(resolved), mounts.sharedMount(of: resolved) == nil else { continue }
+            named.insert(path)
+            var status: stat = stat()
+            guard stat(path, &status) == 0, Self.kind(of: status) == .directory else { continue }
+            var file: StartObservation.File = StartObservation.File(.directory)
+            (file.namedAs, file.isInput, file.access) = (path, false, details.access(status))
+            file.isOwnedByService = service.users[status.st_uid] != nil
+            file.isUnwritable = FileDetails.isUnwritable(path)
+            files[path] = file
+        }
     }
 
     /// Adds the holder's files that no file on this node names.
@@ -148,6 +169,10 @@ struct FileSurvey {
 
     private mutating func visit(_ reference: Reference) {
         var path: String = job.earlier.locate(reference.path)
+        let parent: String = AbsolutePath.parent(of: path)
+        if !reference.isGuess, !reference.isCommon, Self.isSiteDirectory(parent), parents.count < Self.mostPaths {
+            parents.insert(parent)
+        }
         // Of a log, only the directory must be there.
         if path.hasPrefix("/var/log/") { path = "/" + path.split(separator: "/").prefix(3).joined(separator: "/") }
         guard !isVolatile(path), named.insert(path).inserted else { return }
@@ -268,6 +293,7 @@ struct FileSurvey {
     }
 
     private mutating func add(_ references: ConfigurationReferences, isCommon: Bool) {
+        addresses.formUnion(references.addresses.sorted().prefix(max(0, Self.mostPaths - addresses.count)))
         users.formUnion(references.users.sorted().prefix(max(0, StartObservation.mostUsers - users.count)))
         pending += references.paths.prefix(max(0, Self.mostPaths - pending.count)).map {
             Reference(path: $0.text, isConfiguration: $0.isIncluded, isCommon: isCommon)

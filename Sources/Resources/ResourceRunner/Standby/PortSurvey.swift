@@ -10,7 +10,8 @@ struct PortSurvey {
     private static let mostEndpoints: Int = 64
     private static let probeTimeout: Duration = .milliseconds(200)
 
-    private let own: Set<IPAddress>
+    /// This node's addresses, without the virtual IPs and the loopback addresses.
+    let own: Set<IPAddress>
     private let listeners: [TCPSockets.Entry]
 
     init(virtualAddresses: Set<IPAddress>) {
@@ -28,6 +29,11 @@ struct PortSurvey {
             !shared.contains($0.port) && !own.contains($0.address) && $0.port < Self.firstEphemeralPort
         }
         return Set(endpoints).sorted { "\($0)" < "\($1)" }.prefix(Self.mostEndpoints).flatMap(Self.covered)
+    }
+
+    /// On the holder: its own addresses that these sockets are bound to.
+    func ownAddresses(of inodes: Set<UInt32>) -> Set<IPAddress> {
+        own.intersection(listeners.filter { inodes.contains($0.inode) }.map(\.local.address))
     }
 
     /// On a standby: a socket that would keep the service from listening at one of these endpoints.

@@ -11,6 +11,7 @@ internal import StandbyChecks
 struct ResourceSurvey {
     /// The highest ID of an account that a package creates.
     private static let lastSystemUser: Int = 999
+    private static let mostGroups: Int = 32
     private static let mostRequiredUnits: Int = 8
     private static let longestUserTable: Int = 1 << 20
 
@@ -23,6 +24,8 @@ struct ResourceSurvey {
     private var references: ConfigurationReferences
     /// The files that adapt a unit to the site.
     private var unitFiles: [String] = []
+    /// Whether it starts without root's rights and without preparation, and so cannot make a directory in `/run`.
+    private var needsRuntimeDirectories: Bool = false
     private var network: NetworkSurvey?
 
     /// Reads the definition; `validates` also has an OCF agent validate the node.
@@ -34,6 +37,7 @@ struct ResourceSurvey {
         case .process(let process):
             require(process.command.first, "program")
             require(user: process.user)
+            needsRuntimeDirectories = process.user ?? "root" != "root"
             require(process.directory, "directory")
         case .systemd(let unit): read(unit)
         case .ocf(let agent): read(agent, validates: validates)
@@ -58,13 +62,16 @@ struct ResourceSurvey {
             let service: ServiceProcesses = processes(of: [job.resource])
             var files: FileSurvey = FileSurvey(job, service: service)
             files.follow(references, optional: unitFiles)
+            files.addParents(inRuntime: needsRuntimeDirectories)
             files.add(programs: service.programs)
             take(files, users: files.users.union(service.users.values))
             observation.programs = service.programs
             // systemd holds the socket of a socket unit on every node.
             let sockets: Set<UInt32> = service.sockets.subtracting(ServiceProcesses.sockets(of: [1]))
             if !sockets.isEmpty {
-                observation.endpoints = PortSurvey(virtualAddresses: job.virtualAddresses).endpoints(of: sockets)
+                let ports: PortSurvey = PortSurvey(virtualAddresses: job.virtualAddresses)
+                observation.endpoints = ports.endpoints(of: sockets)
+                observation.boundAddresses = ports.ownAddresses(of: sockets)
             }
             observation.systemUsers = service.started == nil ? [] : Self.systemUsers()
         }
@@ -83,25 +90,41 @@ struct ResourceSurvey {
         } else if !job.resource.isAddress {
             var files: FileSurvey = FileSurvey(job, service: nil)
             files.follow(references, optional: unitFiles)
+            files.addParents(inRuntime: needsRuntimeDirectories)
             files.add(programs: reference.programs)
             files.add(common: reference.files.filter { $1.namedAs == nil }.keys.sorted())
             take(files, users: reference.users)
             observation.systemUsers = reference.systemUsers.filter(Self.exists)
-            require(free: reference.endpoints)
+            requireSockets(of: reference, addresses: files.addresses)
         }
     }
 
-    private mutating func require(free endpoints: [Endpoint]) {
-        guard !endpoints.isEmpty,
-            let other = PortSurvey(virtualAddresses: job.virtualAddresses).conflict(with: endpoints)
-        else { return }
+    /// `addresses` are those that this node's configuration names.
+    private mutating func requireSockets(of reference: StartObservation, addresses: Set<IPAddress>) {
+        if reference.endpoints.isEmpty, reference.boundAddresses.isEmpty { return }
+        let ports: PortSurvey = PortSurvey(virtualAddresses: job.virtualAddresses)
+        if let address: IPAddress = addresses.intersection(reference.boundAddresses).min(),
+            addresses.isDisjoint(with: ports.own)
+        {
+            verdict.add(
+                "its configuration names the holder's address \(address), and none of its own",
+                isCertain: false
+            )
+        }
+        guard let other: TCPSockets.Entry = ports.conflict(with: reference.endpoints) else { return }
         let isResident: Bool = processes(of: job.residents + [job.resource]).sockets.contains(other.inode)
         verdict.add("another \(isResident ? "resource" : "program") listens on \(other.local)", isCertain: !isResident)
     }
 
     private mutating func take(_ files: FileSurvey, users: Set<String>) {
         (observation.files, observation.isIncomplete, named) = (files.files, files.isIncomplete, files.named)
-        for user in users { observation.userIDs[user] = (try? UserIdentity(named: user))?.user }
+        for user in users {
+            guard let identity: UserIdentity = try? UserIdentity(named: user) else { continue }
+            observation.userIDs[user] = identity.user
+            observation.groups[user] = Set(
+                identity.groups.prefix(Self.mostGroups).compactMap(FileDetails.name(ofGroup:))
+            )
+        }
         observation.users = Set(observation.userIDs.keys)
     }
 
@@ -149,6 +172,7 @@ struct ResourceSurvey {
             for program in needs.programs { require(program, "program") }
             require(user: needs.user)
             require(units: needs.requiredUnits)
+            needsRuntimeDirectories = needs.user ?? "root" != "root" && !needs.isPrepared
             // By convention a package's configuration is there, and its unit does not say so.
             let name: Substring = unit.name.prefix { $0 != "." && $0 != "@" }
             let lines: [String] = needs.arguments + ["/etc/\(name)", "/etc/\(name).conf"]

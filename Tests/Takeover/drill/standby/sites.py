@@ -389,8 +389,17 @@ NATIVE_SITES: tuple[Site, ...] = (
         (VIP, 'App process command="/opt/app/run /etc/app/app.conf" user=app'),
         8000,
         page(8000),
-        (*SCRIPT_DEFECTS, taken(8000), owner("/etc/app/app.conf"), Defect("interpreter", "ln -sf none /opt/app/sh")),
-        f"{SCRIPT} && chown app: /etc/app/app.conf && ln -s /bin/sh /opt/app && sed -i 1s,/bin,/opt/app, /opt/app/run",
+        (
+            *SCRIPT_DEFECTS,
+            taken(8000),
+            owner("/etc/app/app.conf"),
+            Defect("interpreter", "ln -sf none /opt/app/sh"),
+            Defect("group", "gpasswd --delete app staff"),
+            Defect("log-directory", "rmdir /var/log/app/web"),
+        ),
+        f"{SCRIPT} && chown app: /etc/app/app.conf && ln -s /bin/sh /opt/app && sed -i 1s,/bin,/opt/app, /opt/app/run"
+        " && gpasswd --add app staff && chgrp staff /opt/app/run && chmod 750 /opt/app/run"
+        " && install -d -o app /var/log/app/web && echo 'exec 2>>/var/log/app/web/error.log' >>/etc/app/app.conf",
     ),
     Site(
         "listener",
