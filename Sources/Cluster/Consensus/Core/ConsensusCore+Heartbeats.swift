@@ -135,9 +135,9 @@ extension ConsensusCore {
     mutating func noticeHigherTerm(_ term: Term) {
         guard term > currentTerm, currentRole != .preCandidate else { return }
         if currentRole == .follower, currentLeader != nil { return }
-        let led = currentRole == .leader
+        let led: Bool = currentRole == .leader && leadership?.transfer?.isOrdered != true
         becomeFollower(term: term, leader: nil)
-        // Its followers elect it again without waiting. A node that is to be fenced lets its successor finish.
+        // Its followers elect it again at once, unless it has handed over or is to be fenced: its successor may be slow.
         if led, !own.denied.contains(id) { election.deadline = clock + jitter() }
     }
 
