@@ -90,7 +90,6 @@ public struct FenceSequence: Sendable {
     /// How often the last level was passed.
     private var rounds = 0
     private var lastTrouble = ""
-    private var powerOnFailures: [String] = []
     /// Whether no further "off" may be sent.
     ///
     /// One that was sent is still verified: that the node is off remains a fact.
@@ -114,7 +113,7 @@ public struct FenceSequence: Sendable {
         case reading(Int, rounds: Int)
         /// One more reading after the proof, which extends it to an incarnation that started during the fence.
         case rereading(since: Instant)
-        case poweringOn(Int)
+        case poweringOn(PowerOnAttempts)
         case done
     }
 
@@ -122,6 +121,7 @@ public struct FenceSequence: Sendable {
     public var nextDeadline: Instant? {
         switch step {
         case .delaying(let until), .pausing(let until), .waiting(_, let until): until
+        case .poweringOn(let attempts): attempts.pauseEnd
         default: nil
         }
     }
@@ -157,7 +157,7 @@ public struct FenceSequence: Sendable {
             effects += [.poweredOn(failure: "the node is being fenced again"), .ended]
         case (.begin, .idle) where delay > .zero: step = .delaying(until: now + delay)
         case (.begin, .idle): start(now: now, into: &effects)
-        case (.beginPoweringOn, .idle): powerOn(0, now: now, into: &effects)
+        case (.beginPoweringOn, .idle): powerOn(now: now, into: &effects)
         case (.timePassed, .delaying(let until)) where now >= until: start(now: now, into: &effects)
         case (.timePassed, .pausing(let until)) where now >= until:
             (level, first) = (0, 0)
@@ -172,8 +172,11 @@ public struct FenceSequence: Sendable {
             verified(now: now, into: &effects)
         case (.answered(let answer), .reading(let device, let rounds)):
             readingAnswered(answer, by: device, rounds: rounds, now: now, into: &effects)
-        case (.answered(let answer), .poweringOn(let device)):
-            onAnswered(answer, by: device, now: now, into: &effects)
+        case (.answered(let answer), .poweringOn(var attempts)) where attempts.pauseEnd == nil:
+            attempts.record(answer)
+            proceed(attempts, now: now, into: &effects)
+        case (.timePassed, .poweringOn(let attempts)) where attempts.pauseEnd.map({ now >= $0 }) == true:
+            proceed(attempts, now: now, into: &effects)
         default: break
         }
     }
@@ -318,26 +321,24 @@ public struct FenceSequence: Sendable {
             effects.append(.ended)
             return
         }
-        powerOn(0, now: now, into: &effects)
+        powerOn(now: now, into: &effects)
     }
 
-    private mutating func powerOn(_ device: Int, now: Instant, into effects: inout [Effect]) {
-        step = .poweringOn(device)
-        effects.append(.run(device: first + device, .on, deadline: now + max(Self.powerOnLimit, timeout)))
+    private mutating func powerOn(now: Instant, into effects: inout [Effect]) {
+        let limit: Duration = max(Self.powerOnLimit, timeout)
+        proceed(PowerOnAttempts(devices: levels[level].devices, limit: limit, now: now), now: now, into: &effects)
     }
 
-    private mutating func onAnswered(
-        _ answer: FenceAnswer,
-        by device: Int,
-        now: Instant,
-        into effects: inout [Effect]
-    ) {
-        let names = levels[level].devices
-        if let reason = answer.failure { powerOnFailures.append("\(names[device]): \(reason)") }
-        if device + 1 < names.count { return powerOn(device + 1, now: now, into: &effects) }
-        step = .done
-        let failure = powerOnFailures.isEmpty ? nil : powerOnFailures.joined(separator: "; ")
-        effects += [.poweredOn(failure: failure), .ended]
+    private mutating func proceed(_ attempts: consuming PowerOnAttempts, now: Instant, into effects: inout [Effect]) {
+        let next: PowerOnAttempts.Next = attempts.next(now: now)
+        step = .poweringOn(attempts)
+        switch next {
+        case .run(let device, let deadline): effects.append(.run(device: first + device, .on, deadline: deadline))
+        case .pause: break
+        case .end(let failure):
+            step = .done
+            effects += [.poweredOn(failure: failure), .ended]
+        }
     }
 
     private static let withdrawal = "cancelled: no longer needed"

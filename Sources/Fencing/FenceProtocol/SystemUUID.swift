@@ -1,4 +1,4 @@
-internal import Primitives
+public import Primitives
 
 /// A machine's UUID (SMBIOS 7.2.1).
 public struct SystemUUID: Hashable, Sendable, CustomStringConvertible {
@@ -23,6 +23,9 @@ public struct SystemUUID: Hashable, Sendable, CustomStringConvertible {
         Set(number.description).count <= 2 || Self.placeholders.contains(where: isSame)
     }
 
+    /// Whether a BMC's GUID identifies no host.
+    public static func isPlaceholder(guid: Random128) -> Bool { SystemUUID(guid.description)?.isPlaceholder ?? true }
+
     /// Whether both name one host, in the byte order of RFC 4122, SMBIOS or IPMI.
     ///
     /// SMBIOS reverses each of the first three fields, and IPMI all 16 bytes. Firmware mixes them up.
@@ -32,6 +35,8 @@ public struct SystemUUID: Hashable, Sendable, CustomStringConvertible {
 
     private static let placeholders: [SystemUUID] = [
         "03000200-0400-0500-0006-000700080009", "12345678-1234-5678-90ab-cddeefaabbcc",
+        // OpenBMC sends this one until its inventory is ready.
+        "01020304-0506-0708-090a-0b0c0d0e0f10",
     ].compactMap(SystemUUID.init)
 
     private var spellings: [Random128] {

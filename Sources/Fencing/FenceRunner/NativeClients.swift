@@ -58,7 +58,7 @@ final class NativeClients {
         return try controller.begin(task, until: deadline, on: loop) { [weak self] outcome in
             switch outcome {
             case .done(let isOn, let identity):
-                if controller.keepsController, let guid = identity.guid {
+                if controller.keepsController, let guid = identity.guid, !SystemUUID.isPlaceholder(guid: guid) {
                     self?.memory.note(guid, of: device, at: controller.address)
                 }
                 completion(Self.answer(to: action, isOn: isOn, identity))

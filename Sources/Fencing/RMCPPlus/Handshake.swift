@@ -1,3 +1,4 @@
+internal import FenceProtocol
 internal import Primitives
 
 /// One attempt to log in: Open Session and the four messages of RAKP (IPMI 2.0, 13.17 to 13.24).
@@ -127,7 +128,7 @@ struct Handshake: Sendable {
             return .refused(.wrongPassword, farewell: farewell(.wrongCheck))
         }
         let guid = Random128(controllerBytes: exchange.guid)
-        if let wanted = login.guid, wanted != guid {
+        if let wanted = login.guid, wanted != guid, ![wanted, guid].contains(where: SystemUUID.isPlaceholder(guid:)) {
             return .refused(.otherController(guid), farewell: farewell(.wrongGUID))
         }
         pending = (exchange, keys)

@@ -44,11 +44,10 @@ struct Command: Hashable, Sendable {
     }
 
     /// Reads the answer to this very request.
+    ///
+    /// As in ipmitool, the checksums are ignored: some BMCs get them wrong, and a session's messages are signed.
     func answer(in message: [UInt8], number: UInt8) throws(Rejection) -> Answer {
         guard message.count >= Self.shortestAnswer else { throw .malformed }
-        guard Self.checksum(message[..<2]) == message[2],
-            Self.checksum(message[3..<(message.count - 1)]) == message[message.count - 1]
-        else { throw .checksum }
         let head = [Self.console, (networkFunction | 1) << 2]
         guard Array(message[..<2]) == head, Array(message[3..<6]) == [Self.controller, number << 2, code] else {
             throw .foreign

@@ -12,8 +12,6 @@ public enum Rejection: Error, Hashable, Sendable, CustomStringConvertible {
     case repeated
     /// It was signed, but its padding is not that of the format.
     case padding
-    /// The checksums of the IPMI message in it are wrong.
-    case checksum
 
     /// The text form.
     public var description: String {
@@ -24,7 +22,6 @@ public enum Rejection: Error, Hashable, Sendable, CustomStringConvertible {
         case .wrongCode: "with a wrong signature"
         case .repeated: "repeated"
         case .padding: "with wrong padding"
-        case .checksum: "with a wrong checksum"
         }
     }
 }

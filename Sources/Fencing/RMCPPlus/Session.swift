@@ -36,6 +36,8 @@ struct Session: Sendable {
     private var channel: SecureChannel?
     private var loginWait = Self.firstLoginWait
     private var mayRepeatProof = true
+    /// Why an earlier suite was refused, if that says more than the lack of the last one.
+    private var otherRefusal: SessionProblem?
     private var number: UInt8 = 0
     private var tag: UInt8 = 0
     /// Why the last log-in was refused for now.
@@ -226,11 +228,17 @@ struct Session: Sendable {
 
     private mutating func refused(_ problem: SessionProblem, now: Instant, into events: inout [Event]) {
         switch problem {
-        case .refused(_, let status) where status.isPassing:
+        case .refused(let step, let status) where status.isPassing:
             trouble = problem
+            if step == .openSession { suites.append(suites.removeFirst()) }
             stage = .pausing(until: now + loginWait)
             loginWait = min(loginWait * 2, Self.longestLoginWait)
-        case .refused(.openSession, let status) where status.refusesSuite && suites.count > 1: changeSuite()
+        // BMCs refuse a suite with all kinds of statuses, and each suite has its own privilege limit.
+        case .refused(let step, let status)
+        where suites.count > 1 && (step == .openSession || step == .name && !status.refusesUser):
+            if !status.refusesSuite { otherRefusal = problem }
+            changeSuite()
+        case .refused(_, let status) where status.refusesSuite: fail(otherRefusal ?? problem, into: &events)
         case .otherSuite where suites.count > 1: changeSuite()
         case .refused(.proof, .wrongCheck) where mayRepeatProof:
             // It has proven that it knows our password, so this may be about a datagram that the network doubled.

@@ -199,7 +199,7 @@ public struct PowerOperation: PowerDialogue {
         let isFirst = system == nil
         if isFirst, reading.resetTarget == nil { return fail(.noSystem(path), into: &effects) }
         // Firmware may forget the UUID while the machine is off; another one is another machine.
-        if let uuid, reading.uuid.map({ !$0.isSame(as: uuid) }) ?? isFirst {
+        if let uuid, !uuid.isPlaceholder, reading.uuid.map({ !$0.isSame(as: uuid) && !$0.isPlaceholder }) ?? isFirst {
             return fail(.otherSystem(reading.uuid), into: &effects)
         }
         if isFirst { system = reading }

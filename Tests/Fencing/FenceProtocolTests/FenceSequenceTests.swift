@@ -65,7 +65,9 @@ struct FenceSequenceTests {
         let on = play.send(.answered(.off))
         #expect(on == [.verified(level: 0), .run(device: 0, .on, deadline: play.now + .seconds(60))])
         var again = play
-        #expect(play.send(.answered(.failed("no power"))) == [.poweredOn(failure: "bmc: no power"), .ended])
+        #expect(
+            play.send(.answered(.hopeless("no power", .refused))) == [.poweredOn(failure: "bmc: no power"), .ended]
+        )
         #expect(play.sequence.nextDeadline == nil)
         // Another fence of the node begins: the answer comes too late for anything.
         #expect(again.send(.superseded) == [.poweredOn(failure: "the node is being fenced again"), .ended])
@@ -119,7 +121,25 @@ struct FenceSequenceTests {
         #expect(on == [.verified(level: 0), .run(device: 0, .on, deadline: play.now + .seconds(60))])
         let next = play.send(.answered(.failed("dead")))
         #expect(next == [.run(device: 1, .on, deadline: play.now + .seconds(60))])
-        #expect(play.send(.answered(.done)) == [.poweredOn(failure: "a: dead"), .ended])
+        #expect(play.send(.answered(.done), after: .seconds(59)) == [.poweredOn(failure: "a: dead"), .ended])
+    }
+
+    @Test
+    func `A refused power-on is repeated for as long as the fence may take`() {
+        var play = Play(["a+b"])
+        _ = play.send(.beginPoweringOn)
+        _ = play.send(.answered(.failed("409")))
+        #expect(play.send(.answered(.done)) == [])
+        var superseded = play
+        #expect(superseded.send(.superseded).last == .ended && superseded.sequence.nextDeadline == nil)
+        while let pauseEnd = play.sequence.nextDeadline {
+            #expect(play.send(.timePassed, after: pauseEnd - play.now) == [.run(device: 0, .on, deadline: play.end)])
+            var accepted = play
+            #expect(accepted.send(.answered(.done)) == [.poweredOn(failure: nil), .ended])
+            let isLast = play.now == play.end - FenceSequence.leastShare
+            #expect(play.send(.answered(.failed("late"))) == (isLast ? [.poweredOn(failure: "a: 409"), .ended] : []))
+        }
+        #expect(play.now == play.end - FenceSequence.leastShare)
     }
 
     @Test

@@ -184,7 +184,11 @@ struct NativeFenceTests {
     func `Another machine's controller at the same address fails, and is not switched`() async throws {
         let (server, device) = try serve()
         #expect((try? await stand.check(device).get()) != nil)
-        server.withController { $0.guid[15] = 0 }
+        // A placeholder passes, and does not replace the GUID that was seen.
+        let guid = server.withController { $0.guid }
+        server.withController { $0.guid = Array(1...16) }
+        #expect((try? await stand.check(device).get()) != nil)
+        server.withController { $0.guid = guid.dropLast() + [0] }
         let expected =
             "a BMC with an unexpected GUID answered; if it is the right one, set "
             + "guid=00112233445566778899aabbccddee00"

@@ -68,7 +68,7 @@ struct TaskTests {
         #expect(kind([], .with(password: "wrong")) == .refused)
         #expect(kind([.forgesRAKP4]) == .refused)
         #expect(kind([.onlyIPMI15]) == .passing && kind([.full(9)]) == .passing && kind([.silent]) == .passing)
-        #expect(kind([], .with(guid: Random128(high: 1, low: 1))) == .lasting)
+        #expect(kind([], .with(guid: Random128(high: 0x1234, low: 0x5678))) == .lasting)
     }
 
     @Test
@@ -135,6 +135,25 @@ struct TaskTests {
             var encounter = Encounter(.check, controller, login: .with(suites: policy))
             #expect(encounter.run()?.identity?.suite == expected, "\(policy) \(suites)")
         }
+    }
+
+    @Test(arguments: UInt8(1)...0x12)
+    func `Any refusal of a suite leads to the next`(status: UInt8) {
+        var controller = SimulatedBMC()
+        (controller.suites, controller.suiteRefusal) = ([3], status)
+        var encounter = Encounter(.check, controller)
+        #expect(encounter.run()?.identity?.suite == .sha1)
+    }
+
+    @Test(arguments: [Array(1...16), Array(repeating: 0, count: 16), Array(repeating: 0xFF, count: 16)] as [[UInt8]])
+    func `A placeholder GUID blocks no fence, whether it is expected or found`(placeholder: [UInt8]) {
+        var controller = SimulatedBMC()
+        let real = Random128(controllerBytes: controller.guid)
+        var expected = Encounter(.off, controller, login: .with(guid: Random128(controllerBytes: placeholder)))
+        #expect(expected.run()?.isOn == false)
+        controller.guid = placeholder
+        var found = Encounter(.off, controller, login: .with(guid: real))
+        #expect(found.run()?.isOn == false)
     }
 
     @Test

@@ -17,6 +17,8 @@ public struct SimulatedBMC: Sendable {
     public var systemGUID: [UInt8]?
     /// The numbers of its cipher suites.
     public var suites: Set<UInt8> = [3, 17]
+    /// The status with which it refuses any other suite.
+    public var suiteRefusal: UInt8 = 0x11
     /// What is wrong with it.
     public var faults: Set<Fault>
     /// Every datagram that came.

@@ -46,7 +46,7 @@ extension SimulatedBMC {
         }
         let wanted = [request[12], request[20], request[28]]
         guard let suite = Self.algorithms.first(where: { $0.value == wanted })?.key, suites.contains(suite) else {
-            return [request[0], 0x11, 0, 0] + console
+            return [request[0], suiteRefusal, 0, 0] + console
         }
         let controller = randomBytes(4)
         let session = SimulatedSession(console: console, suite: suite, random: randomBytes(16))
