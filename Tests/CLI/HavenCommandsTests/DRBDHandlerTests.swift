@@ -1,7 +1,9 @@
 import AdminAPI
 import ClusterModel
 import Primitives
+import Processes
 import ReplicatedState
+import TestSupport
 import Testing
 
 @testable import HavenCommands
@@ -19,12 +21,18 @@ struct DRBDHandlerTests {
     }
 
     /// The last of `disks` stays.
-    private func run(_ name: DRBDHandler.Name, _ arguments: [String] = [], disks: String...) -> Int32 {
+    private func run(
+        _ name: DRBDHandler.Name,
+        _ arguments: [String] = [],
+        disks: String...,
+        peers: String = ""
+    ) -> Int32 {
         var left = disks
         let handler = DRBDHandler(
             session: line.session,
             retryInterval: .zero,
             readDisks: { _, _ in left.count > 1 ? left.removeFirst() : left[0] },
+            readPeers: { _ in peers },
             log: { _ in }
         )
         return handler.run(name, arguments)
@@ -79,5 +87,89 @@ struct DRBDHandlerTests {
         #expect(run(.unfence, disks: "UpToDate/UpToDate\nUpToDate/UpToDate") == 0 && updates == ["lift [2]"])
         #expect(run(.unfence, ["--force", "r0"], disks: "UpToDate/DUnknown") == 0 && updates.count == 2)
         #expect(run(.unfence, ["r1"], disks: "UpToDate/UpToDate") == 1 && updates.count == 2)
+    }
+
+    /// What `drbdsetup status --json` says of controller2 and controller3; a state in brackets is a client's.
+    private func status(_ states: String...) -> String {
+        let connections = states.enumerated().map { index, state in
+            """
+            {"peer-node-id": \(index + 1), "name": "controller\(index + 2)", "peer_devices": [{"volume": 0,
+            "peer-disk-state": "\(state.filter(\.isLetter))", "peer-client": \(state.hasPrefix("("))}]}
+            """
+        }
+        return #"[{"name": "r0", "connections": [\#(connections.joined(separator: ","))]}]"#
+    }
+
+    /// Takes the environment from the real drbdadm 9, called as the kernel module calls it.
+    private func callFromDRBD9(hosts: [String], mask: String) throws {
+        let directory = try TemporaryDirectory()
+        let sections = hosts.enumerated().map { "on \($1) { node-id \($0); address 192.0.2.\($0 + 1):7788; }" }
+        try directory.write(
+            "drbd.conf",
+            """
+            resource r0 {
+              device /dev/drbd0; disk /dev/absent; meta-disk internal; handlers { fence-peer "env"; }
+              \(sections.joined(separator: "\n")) connection-mesh { hosts \(hosts.joined(separator: " ")); }
+            }
+            """
+        )
+        let arguments = ["-c", directory.path + "/drbd.conf", "fence-peer", "r0"]
+        var call = Invocation(try #require(Invocation.find("drbdadm")), arguments)
+        call.environment = [
+            "PATH": "/usr/bin", "__DRBD_NODE__": hosts[0], "DRBD_DRIVER_VERSION_OVERRIDE": "9.1.0",
+            "DRBD_MY_NODE_ID": "0", "DRBD_PEER_NODE_ID": "1", "UP_TO_DATE_NODES": mask,
+        ]
+        call.output = .capture(limit: 1 << 16)
+        let result = try ChildProcess.run(call, timeout: .seconds(60))
+        try #require(result.isSuccess, "\(result.errors.text)")
+        let pairs = result.output.text.split(separator: "\n").map { $0.split(separator: "=", maxSplits: 1) }
+        line.environment = Dictionary(pairs.map { (String($0[0]), $0.dropFirst().joined()) }) { $1 }
+        withExtendedLifetime(directory) {}
+    }
+
+    @Test(
+        .enabled(if: Invocation.find("drbdadm") != nil, "needs the package drbd-utils"),
+        arguments: [
+            ("controller1 controller2", "0x00000001", [2]), ("controller1 controller3 controller2", "0x00000005", [3]),
+            ("controller1 controller2 controller3", "0x00000001", [2, 3]),
+            ("controller1 outside controller2 controller3", "0x0000000D", []),
+            ("controller1 misnamed controller2", "0x00000005", [3]),
+            ("controller1 misnamed", "0x00000001", nil), ("controller1 controller2", "0x00000002", nil),
+        ] as [(String, String, [Int]?)]
+    )
+    func `DRBD 9 bars the members that are not up to date`(hosts: String, mask: String, barred: [Int]?) throws {
+        try callFromDRBD9(hosts: hosts.split(separator: " ").map(String.init), mask: mask)
+        #expect(run(.fence, disks: "UpToDate/DUnknown/UpToDate") == (barred == nil ? 1 : 4))
+        #expect(updates == (barred ?? []).map { "1 bars \($0)" })
+    }
+
+    @Test(.enabled(if: Invocation.find("drbdadm") != nil, "needs the package drbd-utils"))
+    func `A diskless member is barred only together with a replica`() throws {
+        let hosts = ["controller1", "controller2", "controller3"]
+        try callFromDRBD9(hosts: hosts, mask: "0x00000003")
+        #expect(run(.fence, disks: "UpToDate/UpToDate/DUnknown", peers: status("UpToDate", "(DUnknown)")) == 4)
+        #expect(updates == [])
+        try callFromDRBD9(hosts: hosts, mask: "0x00000001")
+        #expect(run(.fence, disks: "UpToDate/DUnknown/Diskless", peers: status("DUnknown", "(Diskless)")) == 4)
+        #expect(updates == ["1 bars 2", "1 bars 3"])
+    }
+
+    @Test(arguments: [
+        ([1, 3], "UpToDate", "DUnknown", [1]), ([1, 3], "DUnknown", "UpToDate", []),
+        ([1, 3], "UpToDate", "(Diskless)", [1, 3]), ([1, 3], "UpToDate", "Diskless", [1]),
+        ([1, 3], "DUnknown", "(Diskless)", []), ([2, 3], "UpToDate", "Inconsistent", [2]),
+    ])
+    func `With three members each bar ends by itself`(
+        barred: [Int],
+        second: String,
+        third: String,
+        lifted: [Int]
+    ) throws {
+        var facts: ClusterFacts = try line.session.query(.facts)
+        facts.promotionBars = barred.map { PromotionBar(resource: "Disk", node: NodeID(.init($0)), token: 7) }
+        line.answer = { if case .facts = $0 { .facts(facts) } else { nil } }
+        let disks = ["UpToDate", second, third].map { $0.filter(\.isLetter) }.joined(separator: "/")
+        #expect(run(.unfence, disks: disks, peers: status(second, third)) == (lifted.isEmpty ? 1 : 0))
+        #expect(updates == (lifted.isEmpty ? [] : ["lift \(lifted)"]))
     }
 }

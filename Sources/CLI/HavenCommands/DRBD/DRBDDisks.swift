@@ -14,6 +14,14 @@ struct DRBDDisks: Equatable {
 
     var areInSync: Bool { isUpToDate && peers.allSatisfy { $0 == "UpToDate" } }
 
+    /// Whether this replica is in sync with all that are left, of which there is at least one.
+    var areInSyncOrDiskless: Bool {
+        isUpToDate && peers.contains("UpToDate") && peers.allSatisfy { $0 == "UpToDate" || $0 == "Diskless" }
+    }
+
+    /// Whether the resource has more than two members, which needs DRBD 9.
+    var hasSeveralPeers: Bool { peers.count > own.count }
+
     /// Why this node must not write without its peer; nil if it may once the peer is barred.
     ///
     /// A disk is only `Consistent` after a restart, when the peer may have newer data. A bar would prove that, but
@@ -25,5 +33,5 @@ struct DRBDDisks: Equatable {
         return isUpToDate || peerIsOnline ? nil : "the peer is offline, and may have newer data"
     }
 
-    private var isUpToDate: Bool { !own.isEmpty && own.allSatisfy { $0 == "UpToDate" } }
+    var isUpToDate: Bool { !own.isEmpty && own.allSatisfy { $0 == "UpToDate" } }
 }

@@ -32,6 +32,9 @@ struct DRBDHandler {
     var readDisks: (_ resource: String, _ configuration: String) throws -> String = {
         try SystemProgram.run("drbdadm", ["-c", $1, "dstate", $0])
     }
+    var readPeers: (_ resource: String) throws -> String = {
+        try SystemProgram.run("drbdsetup", ["status", $0, "--json"])
+    }
     /// The kernel discards a handler's output.
     var log: (String) -> Void = { line in
         line.withCString { text in withVaList([text]) { vsyslog(LOG_NOTICE, "%s", $0) } }
@@ -56,41 +59,82 @@ struct DRBDHandler {
 
     private func fence(_ disk: String) throws -> Exit {
         let token: UInt32 = .random(in: 0 ... .max)
+        let members: DRBDMembers = DRBDMembers(session.host.environment)
+        guard members.isUpToDate else { throw Refusal("DRBD does not count this node's replica as up to date") }
         return try retrying(for: Self.fenceLimit, disk) {
             let (resource, file): (ResourceName, String) = try find(disk)
             let facts: ClusterFacts = try session.query(.facts)
-            let (own, peer): (ClusterFacts.Node, ClusterFacts.Node) = try nodes(in: facts)
-            let bar: PromotionBar = PromotionBar(resource: resource, node: peer.id, token: token)
+            let (own, stale): (NodeID, [ClusterFacts.Node]) = try nodes(of: members, in: facts)
             let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
-            if !disks.areInSync {
-                if let reason: String = disks.objection(peerIsOnline: peer.isHeard) { throw Refusal(reason) }
-                try commit(.set(bar, source: own.id))
+            if !disks.areInSync, let reason: String = disks.objection(peerIsOnline: stale.allSatisfy(\.isHeard)) {
+                throw Refusal(reason)
             }
+            let clients: [String] = peers(of: disk, disks)?.clients ?? []
+            if stale.isEmpty || members.stale.allSatisfy(clients.contains) { return .peerOutdated }
+            let bars: [PromotionBar] = stale.map { PromotionBar(resource: resource, node: $0.id, token: token) }
+            for bar in bars where !disks.areInSync { try commit(.set(bar, source: own)) }
             // A resync that ended meanwhile found no bar to lift.
-            if (try? DRBDDisks(readDisks(disk, file)))?.areInSync == true {
-                try commit(.lift([bar]))
-                throw Refusal("the replicas are in sync again")
+            let obsolete: [PromotionBar] = (try? caughtUp(bars, disk, file, facts)) ?? []
+            if !obsolete.isEmpty { try commit(.lift(obsolete)) }
+            if obsolete == bars { throw Refusal("the replicas are in sync again") }
+            let barred: [NodeName] = zip(stale, bars).filter { !obsolete.contains($1) }.map(\.0.name)
+            for name in barred {
+                report(disk, "\(resource) cannot be promoted on \(name) until its replica is in sync again")
             }
-            let isFenced: Bool = (try? session.status())?.nodes.first { $0.name == peer.name }?.state == .fenced
-            report(disk, "\(resource) cannot be promoted on \(peer.name) until its replica is in sync again")
-            return isFenced ? .peerFenced : .peerOutdated
+            let fenced: [NodeName] = (try? session.status())?.nodes.filter { $0.state == .fenced }.map(\.name) ?? []
+            return barred.allSatisfy(fenced.contains) ? .peerFenced : .peerOutdated
         }
     }
 
     private func unfence(_ disk: String, isForced: Bool) throws -> Exit {
         // The bars are read once and before the disks, so that a later interruption keeps its own.
-        let (bars, file): ([PromotionBar], String) = try retrying(for: Self.unfenceLimit, disk) {
+        let (resource, file, facts): (ResourceName, String, ClusterFacts) = try retrying(for: Self.unfenceLimit, disk) {
             try session.awaitPendingChanges()
             let (resource, file): (ResourceName, String) = try find(disk)
-            return (try session.query(.facts).promotionBars?.filter { $0.resource == resource } ?? [], file)
+            return (resource, file, try session.query(.facts))
         }
+        let bars: [PromotionBar] = facts.promotionBars?.filter { $0.resource == resource } ?? []
         if bars.isEmpty { return .done }
-        guard try isForced || DRBDDisks(readDisks(disk, file)).areInSync else {
+        let obsolete: [PromotionBar] = isForced ? bars : try caughtUp(bars, disk, file, facts)
+        guard !obsolete.isEmpty else {
             throw Refusal("a replica is not up to date yet; --force allows its promotion, and loses the newer writes")
         }
-        try retrying(for: Self.unfenceLimit, disk) { try commit(.lift(bars)) }
-        report(disk, "\(bars[0].resource) can be promoted on every node again")
+        try retrying(for: Self.unfenceLimit, disk) { try commit(.lift(obsolete)) }
+        let names: [NodeName] = facts.nodes.filter { node in obsolete.contains { $0.node == node.id } }.map(\.name)
+        report(
+            disk,
+            "\(resource) can be promoted on \(obsolete == bars ? "every node" : names.joined(separator: ", ")) again"
+        )
         return .done
+    }
+
+    /// The bars of nodes that are in sync now with a replica that has every write.
+    private func caughtUp(
+        _ bars: [PromotionBar],
+        _ disk: String,
+        _ file: String,
+        _ facts: ClusterFacts
+    ) throws -> [PromotionBar] {
+        let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
+        if disks.areInSync { return bars }
+        guard disks.isUpToDate, let own: NodeID = facts.nodes.first(where: { $0.name == facts.node })?.id
+        else { return [] }
+        guard let peers: DRBDPeers = peers(of: disk, disks) else {
+            // A barred peer may be the one without a disk.
+            return bars.filter { $0.node == own && disks.areInSyncOrDiskless }
+        }
+        let nodes: ([String]) -> [NodeID] = { $0.compactMap { DRBDMembers.node($0, in: facts)?.id } }
+        let replicas: [NodeID] = [own] + nodes(peers.upToDate)
+        // Two replicas that were cut off together are in sync with each other, and both stale.
+        guard !replicas.allSatisfy(bars.map(\.node).contains) else { return [] }
+        let clients: [NodeID] = nodes(peers.connectedClients)
+        let rest: [PromotionBar] = bars.filter { !replicas.contains($0.node) }
+        // A diskless node could serve a stale replica's data, so its bar ends last.
+        return rest.allSatisfy { clients.contains($0.node) } ? bars : bars.filter { !rest.contains($0) }
+    }
+
+    private func peers(of disk: String, _ disks: DRBDDisks) -> DRBDPeers? {
+        disks.hasSeveralPeers ? (try? readPeers(disk)).flatMap(DRBDPeers.init) : nil
     }
 
     /// An error that no retry can mend.
@@ -136,19 +180,15 @@ struct DRBDHandler {
         return (resource.name, agent.drbdConfiguration)
     }
 
-    /// DRBD names hosts as `uname -n` does, with or without their domain, and may not name the peer at all.
-    private func nodes(in facts: ClusterFacts) throws -> (own: ClusterFacts.Node, peer: ClusterFacts.Node) {
-        func label(_ name: String) -> String { name.prefix { $0 != "." }.lowercased() }
-        let given: String = session.host.environment["DRBD_PEER"] ?? ""
+    private func nodes(of members: DRBDMembers, in facts: ClusterFacts) throws -> (NodeID, [ClusterFacts.Node]) {
         let witnesses: [NodeName] = try session.configuration().0.nodes.filter { !$0.role.runsResources }.map(\.name)
-        let others: [ClusterFacts.Node] = facts.nodes.filter { $0.name != facts.node && !witnesses.contains($0.name) }
-        let choices: [[ClusterFacts.Node]] = [
-            others.filter { $0.name == given }, others.filter { label($0.name) == label(given) }, others,
-        ]
         guard let own: ClusterFacts.Node = facts.nodes.first(where: { $0.name == facts.node }),
-            let peer: ClusterFacts.Node = choices.first(where: { $0.count == 1 })?.first
-        else { throw Refusal("the peer \"\(given)\" is not a node of this cluster; give hosts the same names in both") }
-        return (own, peer)
+            let stale: [ClusterFacts.Node] = members.staleNodes(in: facts, witnesses: witnesses)
+        else {
+            let name: String = members.stale.first { DRBDMembers.node($0, in: facts) == nil } ?? ""
+            throw Refusal("the peer \"\(name)\" is not a node of this cluster; give hosts the same names in both")
+        }
+        return (own.id, stale)
     }
 
     private func report(_ disk: String, _ text: String) {
