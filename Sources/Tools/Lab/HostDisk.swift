@@ -1,3 +1,6 @@
+internal import FoundationEssentials
+internal import Glibc
+
 /// What a host keeps when its power goes: the files that it has written to its `HostLayers`.
 struct HostDisk {
     let specification: LabSpecification
@@ -34,7 +37,7 @@ struct HostDisk {
             specification.fenceAgents == nil
             ? [] : ["mount -t overlay overlay -o ro,lowerdir=\(paths.fenceAgents):/usr/sbin /usr/sbin"]
         return
-            (["set -eu", "umask 022", Self.mountProc] + agents
+            (["set -eu", "umask 022", Self.mountProc, Self.mountDevices] + agents
             + [firstBoot, Self.mountRun(machine)])
             .joined(separator: "\n")
     }
@@ -47,11 +50,37 @@ struct HostDisk {
         mount --bind /proc/sys/net /proc/sys/net
         mount -o remount,bind,rw /proc/sys/net
         mount -t sysfs -o ro,nosuid,nodev,noexec sysfs /sys
-        mount -t tmpfs -o mode=1777,nosuid,nodev,size=256m tmpfs /dev/shm
-        for device in /dev/watchdog*; do
-          if [ -e "$device" ]; then mount --bind /dev/null "$device"; fi
-        done
         """
+
+    /// The host's own /dev, without the computer's disks, consoles and watchdogs. It is put together on /dev/shm.
+    private static let mountDevices: String = """
+        mount -t tmpfs -o mode=755,nosuid,size=16m tmpfs /dev/shm
+        cd /dev/shm
+        mkdir net pts shm
+        for device in null zero full random urandom tty ptmx fuse loop-control net/tun; do
+          [ ! -e /dev/$device ] || cp -a /dev/$device $device || { : >$device && mount --bind /dev/$device $device; }
+        done
+        for link in console:null kmsg:null fd:/proc/self/fd stdin:fd/0 stdout:fd/1 stderr:fd/2; do
+          ln -s "${link#*:}" "${link%:*}"
+        done
+        mount --bind /dev/pts pts
+        mount -t tmpfs -o mode=1777,nosuid,nodev,size=256m tmpfs shm
+        cd /
+        mount --rbind /dev/shm /dev
+        """
+
+    /// The kernel creates the node of a new loop device only in the computer's /dev, so a host gets them in advance.
+    static func addLoopDevices() {
+        let setting: String? = try? String(contentsOfFile: "/sys/module/loop/parameters/max_part", encoding: .utf8)
+        let minorsPerDevice: Int = 1 + (setting.flatMap { Int($0.prefix(while: \.isNumber)) } ?? 0)
+        for number in 0..<loopDevices {
+            let minor: Int = number * minorsPerDevice
+            _ = mknod("/dev/loop\(number)", S_IFBLK | 0o660, dev_t(loopMajor << 8 | minor & 0xFF | (minor >> 8) << 20))
+        }
+    }
+
+    private static let loopDevices: Int = 256
+    private static let loopMajor: Int = 7
 
     /// The machine's own cluster, if it has one, must not show through.
     private var firstBoot: String {

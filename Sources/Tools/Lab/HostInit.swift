@@ -36,6 +36,7 @@ public enum HostInit {
         if systemd.isWanted, !hasCgroup { throw LabError.failed("systemd hosts need a writable cgroup v2 hierarchy") }
         try disk.layers.mount()
         try LabTool.run("sh", ["-s"], input: disk.mountScript)
+        HostDisk.addLoopDevices()
         if hasCgroup { try cgroup.mount() }
         if systemd.isWanted {
             try systemd.installUnits()

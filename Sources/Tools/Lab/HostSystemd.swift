@@ -75,9 +75,6 @@ struct HostSystemd {
           done
         done
         mount --bind /run/units /lib/systemd/system
-        for device in /dev/console /dev/kmsg /dev/tty0 /dev/rtc0; do
-          if [ -e $device ]; then mount --bind /dev/null $device; fi
-        done
         """
 
     /// Turns the calling process into systemd; returns only by throwing.

@@ -21,13 +21,15 @@ struct HostTests {
             #expect(try LabFixture.shell(one, "hostname; cat /etc/hostname; pwd") == "ctl1\nctl1\n/\n")
             try LabFixture.shell(
                 one,
-                "for d in /run /var/lib /var/log /dev/shm /etc; do echo 1 >$d/haven-lab-test; done"
+                "for d in /run /var/lib /var/log /dev/shm /dev /etc; do echo 1 >$d/haven-lab-test; done"
             )
             let two = try LabFixture.shell(
                 try lab.host("ctl2"),
-                "ls /run/haven-lab-test /var/lib/haven-lab-test /dev/shm/haven-lab-test /etc/haven-lab-test 2>&1 || true"
+                "for d in /run /var/lib /dev/shm /dev /etc; do ls $d/haven-lab-test 2>&1 || true; done"
             )
-            #expect(two.split(separator: "\n").count { $0.contains("No such file") } == 4)
+            #expect(two.split(separator: "\n").count { $0.contains("No such file") } == 5)
+            #expect(!FileManager.default.fileExists(atPath: "/dev/haven-lab-test"))
+            #expect(try LabFixture.shell(one, "find /dev -type b ! -name 'loop*'") == "")
             #expect(!FileManager.default.fileExists(atPath: "/var/log/haven-lab-test"))
             // PID 1, the remote shell's daemon, the shell and ps: nothing of the machine or of the neighbours.
             let processes = try LabFixture.shell(one, "ps -e --no-headers").split(separator: "\n")
