@@ -31,8 +31,8 @@ public struct HAProxyHost {
     let resolve: (String) -> IPAddress?
     /// Whether a server's Unix socket is at its path as written, although `chroot` puts it elsewhere.
     public var ignoresChroot: (_ written: String, _ belowChroot: String) -> Bool = { _, _ in false }
-    /// False while older nodes keep the cluster from using `set-src`.
-    public var hasSetSource: Bool = true
+    /// The cluster's protocol level while older nodes keep it down; lines that need a higher one are losses.
+    public var protocolLevel: UInt8 = .max
 
     /// Describes a host.
     ///

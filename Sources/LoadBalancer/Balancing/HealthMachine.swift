@@ -43,6 +43,9 @@ public struct HealthMachine: Hashable, Sendable {
     /// Whether it serves.
     public var isUp: Bool { health >= rise }
 
+    /// As in HAProxy's log: the failures that a server that is up can still take, or the passes of one that is down.
+    public var progress: (count: Int, limit: Int) { isUp ? (health - rise + 1, fall) : (health, rise) }
+
     /// How soon the next check is wanted; a server that was never checked is in doubt.
     public var pace: Pace {
         if isUp { return health == rise + fall - 1 ? .steady : .inTransition }

@@ -75,10 +75,12 @@ enum PickMethod: UInt8 {
     case sequence, leastLoaded, first, twoRandom
     /// By a hash: of the client's address or of the path, by division or on the ring.
     case sourceMap, sourceRing, pathMap, pathRing
+    /// By the hash of `balance-hash`, or in sequence if that has no value.
+    case keyMap, keyRing
 
     var isBySource: Bool { self == .sourceMap || self == .sourceRing }
     var isByPath: Bool { self == .pathMap || self == .pathRing }
-    var isByHash: Bool { isBySource || isByPath }
+    var isByHash: Bool { isBySource || isByPath || self == .keyMap || self == .keyRing }
     /// Whether any server is as good for a client as another one.
     var isIndifferent: Bool { self == .sequence || self == .leastLoaded || self == .twoRandom }
 }
@@ -153,6 +155,8 @@ struct PoolEntry {
     var stick: UnsafeMutablePointer<StickTable>?
     /// Whether all its clients go to one server.
     var sticksTogether: Bool = false
+    /// Whether rules compute the keys of its stick table.
+    var sticksByRules: Bool = false
     var redispatches: Bool = false
     /// Whether clients that have no server connection yet leave a server that has gone down.
     var leavesDownServers: Bool = false

@@ -75,6 +75,17 @@ struct StickTable: ~Copyable, Sendable {
         cells.withLock { $0.prove(key, server, by: serial, now: now) }
     }
 
+    /// Replaces the key's entry with a server that has been reached.
+    func store(_ key: StickKey, _ server: UInt64, by serial: UInt64, now: Int64) {
+        cells.withLock { cells in
+            let found: Finding = cells.find(key, now: now)
+            if found.server != server || found.isOver {
+                _ = cells.settle(key, replacing: found, with: server, by: max(serial, found.decided), now: now)
+            }
+            cells.prove(key, server, by: serial, now: now)
+        }
+    }
+
     /// Forgets a server that no connection could be made to, unless it is somebody else's by now.
     func withdraw(_ key: StickKey, _ server: UInt64) { cells.withLock { $0.withdraw(key, server) } }
 

@@ -20,6 +20,8 @@ public struct RuleEngine {
 
     /// The value of `server-sni`, after a decision with `hasServerName`.
     public private(set) var serverName: [UInt8] = []
+    /// What the pool's `stick` rules have computed from the message that was filtered last.
+    public private(set) var stickKeys: StickKeys = StickKeys()
     private var evaluator: Evaluator
     private var replies: ReplyBuilder = ReplyBuilder()
     private var decision: Decision = Decision(pool: 0)
@@ -73,7 +75,7 @@ public struct RuleEngine {
         begin(listener)
         (evaluator.sampler.mayWait, self.poolMayWait) = (mayWait, poolMayWait)
         evaluator.sampler.payload = evaluator.sampler.arena.append(payload)
-        if let pool: RuleOwner = filter(listener, fallback: fallback) { computeServerName(for: pool) }
+        if let pool: RuleOwner = filter(listener, fallback: fallback) { computeServerInputs(for: pool) }
         return decision
     }
 
@@ -97,7 +99,7 @@ public struct RuleEngine {
         evaluator.sampler.memo.setMethod(head.methodRange, in: evaluator.sampler.arena)
         guard let pool: RuleOwner = filter(listener, fallback: fallback) else { return decision }
         if !ProxyHeaders.add(listener, pool, &evaluator, &decision) { decision.outcome = .failed }
-        computeServerName(for: pool)
+        computeServerInputs(for: pool)
         if listener.rules?.compression != nil || pool.rules?.compression != nil {
             evaluator.sampler.memo.compression = CompressionPolicy.negotiate(
                 pool: pool.rules?.compression,
@@ -121,6 +123,9 @@ public struct RuleEngine {
         evaluator.sampler.memo = memo
         evaluator.sampler.arena.append(bytes)
         evaluator.sampler.message.load(&head, evaluator.sampler.arena)
+        if let rules: CompiledRules = pool.rules, !run(rules.responseSticks, of: pool, listener, pool) {
+            return decision
+        }
         if pool.number != listener.number, let rules: CompiledRules = pool.rules {
             guard run(rules.response, of: pool, listener, pool) else { return decision }
         }
@@ -211,6 +216,7 @@ public struct RuleEngine {
         evaluator.uniqueID = listener.rules?.uniqueID
         if !evaluator.doubts.isEmpty { evaluator.doubts = PathDoubts() }
         isRouteAmbiguous = false
+        stickKeys.removeAll()
         decision = Decision(pool: listener.number)
         choose(listener)
         (evaluator.sampler.mayWait, poolMayWait) = (false, false)
@@ -247,7 +253,7 @@ public struct RuleEngine {
         }
         guard let site: (prefix: [UInt8]?, rule: CompiledRule) = rules.siteRule, site.prefix == nil else {
             return run(rules.persistence, of: pool, listener, pool) && run(rules.serverChoice, of: pool, listener, pool)
-                ? pool : nil
+                && run(rules.requestSticks, of: pool, listener, pool) ? pool : nil
         }
         serve(site.rule, rules, of: pool, listener)
         return nil
@@ -300,8 +306,14 @@ public struct RuleEngine {
         return true
     }
 
-    private mutating func computeServerName(for pool: RuleOwner) {
-        guard let expression: CompiledExpression = pool.rules?.serverName,
+    private mutating func computeServerInputs(for pool: RuleOwner) {
+        guard let rules: CompiledRules = pool.rules else { return }
+        if let key: CompiledExpression = rules.balanceHash,
+            let digest: UInt128 = evaluator.value(of: key)?.digest(in: &evaluator.sampler.arena)
+        {
+            decision.balanceHash = UInt32(truncatingIfNeeded: digest >> 32)
+        }
+        guard let expression: CompiledExpression = rules.serverName,
             let text: Text = evaluator.value(of: expression)?.text(in: &evaluator.sampler.arena),
             (1...Self.longestServerName).contains(text.count)
         else { return }
@@ -366,6 +378,10 @@ public struct RuleEngine {
             case .effect(let effect): evaluator.apply(effect)
             case .timeout(let kind, let time):
                 decision.timeouts.set(kind, to: evaluator.value(of: time)?.integer(in: evaluator.sampler.arena) ?? 0)
+            case .stick(let use, let key, let length):
+                if let key: UInt128 = evaluator.value(of: key)?.stickKey(length: length, in: &evaluator.sampler.arena) {
+                    stickKeys.add(key, for: use)
+                }
             case .end(let ending):
                 outcome = finish(ending, listener, pool)
                 if case .reply? = outcome { filterReply(listener, pool) }

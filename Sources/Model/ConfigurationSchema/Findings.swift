@@ -26,7 +26,7 @@ package struct Findings {
     }
 
     package mutating func checkCount(_ count: Int, _ limit: Int, _ place: ConfigurationPlace) {
-        if count > limit { add(place, "\(count) exceeds the limit of \(limit)") }
+        if count > limit { add(place, "\(count) exceeds the limit of \(limit) for \(place.field ?? place.label)") }
     }
 
     package mutating func checkRange<Value: Comparable & CustomStringConvertible>(

@@ -171,6 +171,8 @@ public struct ListenerTimeouts: Hashable, Codable, Sendable {
     /// Silence on both sides of a connection that only passes bytes on: in HTTP mode after a change of protocol (as
     /// WebSocket's), where it is an hour if nil; in TCP mode any, where nil leaves it to `client` and `server`.
     public var tunnel: Milliseconds?
+    /// Whether a nil `tunnel` leaves it to `client` and `server` in HTTP mode too.
+    public var isTunnelPerSide: Bool?
     /// Between two requests on a connection that stays open; nil: as `httpRequest`.
     public var httpKeepAlive: Milliseconds?
     /// In a queue for a place at a server with a limit; nil: as `connect`, as in HAProxy.
@@ -188,6 +190,7 @@ public struct ListenerTimeouts: Hashable, Codable, Sendable {
 
     private enum CodingKeys: String, CodingKey {
         case connect, client, server, httpRequest, tunnel, httpKeepAlive, queue, isCheckBrief, clientFin, serverFin
+        case isTunnelPerSide
         case checkAnswer = "check"
     }
 
@@ -312,6 +315,12 @@ public struct Server: Hashable, Codable, Sendable {
     public var preferredFamily: PreferredFamily?
     /// `resolve-slot`: its number among the servers that share out the addresses of `host`.
     public var addressSlot: Int?
+    /// `resolve-interval`; nil: `usualResolveInterval`.
+    public var resolveInterval: Milliseconds?
+    /// `shared-address`: it may have the address of an earlier server.
+    public var sharesAddress: Bool?
+    /// How often a host name is resolved by default.
+    public static let usualResolveInterval: Milliseconds = 10_000
     /// `port-offset`: what is added to the port that the client connected to; nil if its port is fixed.
     public var portOffset: Int?
 

@@ -56,11 +56,14 @@ extension Listener {
     /// The lines of one list, without their keyword.
     public subscript(list: RuleList) -> [String] {
         get { rules?[list] ?? [] }
-        set {
-            var changed: ListenerRules = rules ?? ListenerRules()
-            changed[list] = newValue
-            rules = changed == ListenerRules() ? nil : changed
-        }
+        set { changeRules { $0[list] = newValue } }
+    }
+
+    /// Changes its rules, which are nil while they are empty.
+    public mutating func changeRules(_ change: (inout ListenerRules) -> Void) {
+        var changed: ListenerRules = rules ?? ListenerRules()
+        change(&changed)
+        rules = changed == ListenerRules() ? nil : changed
     }
 
     /// The syntax tree of its rules; nil if it has none, or if they are invalid.

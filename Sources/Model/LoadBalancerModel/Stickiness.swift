@@ -38,6 +38,8 @@ public enum StickinessKey: String, Codable, CaseIterable, Sendable {
     /// The address that clients connect to: all go to one server as long as that can be used, and stay where they are when
     /// the one before is back.
     case destination = "dst"
+    /// Whatever the listener's `stick` rules compute.
+    case rules
 }
 
 extension Listener {

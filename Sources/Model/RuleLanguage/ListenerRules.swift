@@ -72,6 +72,19 @@ public struct ListenerRules: Hashable, Codable, Sendable {
     public var httpAfterResponse: [String]?
     /// `server-sni`: the expression for the SNI of TLS servers that have no fixed one.
     public var serverSNI: String?
+    /// `stick`, other than a plain `on src` or `on dst`: `USE EXPRESSION [CONDITION]`.
+    public var stickRules: [String]?
+    /// The `len` of a `stick-table` without `store`.
+    public var stickKeyBytes: Int?
+    /// `balance-hash`: the expression whose value chooses the server.
+    public var balanceHash: String?
+
+    /// How many bytes of a `stick` rule's key count; nil for all.
+    public var stickKeyLength: Int? {
+        guard let table: CounterTableSettings = counterTable else { return stickKeyBytes }
+        return table.type == .string || table.type == .binary
+            ? table.keyBytes ?? CounterTableSettings.defaultKeyBytes : nil
+    }
 
     /// No rules.
     public init() {}

@@ -34,6 +34,8 @@ public enum RuleLimits {
     public static let headersPerReply: Int = 64
     /// Entries that a connection or request tracks at once: `track-sc0` to `track-sc2`.
     public static let trackers: Int = 3
+    /// `stick` rules of a pool, each of which may cost a request a lookup under the table's lock.
+    public static let stickRules: Int = 32
     /// `size` of a stick table with counters.
     public static let counterTableSize: ClosedRange<Int> = 1...(1 << 30)
     /// Bytes in the entries of such a table.

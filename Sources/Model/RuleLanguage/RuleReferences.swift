@@ -14,6 +14,8 @@ public struct RuleReferences: Hashable, Sendable {
     public internal(set) var needsLevel5: Bool = false
     /// The same for protocol level 6.
     public internal(set) var needsLevel6: Bool = false
+    /// The same for protocol level 7.
+    public internal(set) var needsLevel7: Bool = false
     /// The names in `http_auth` and `http_auth_group`.
     public internal(set) var userLists: [String] = []
     /// The paths of pattern files, maps, error pages and bodies.
@@ -144,12 +146,15 @@ struct ReferenceCollector {
         if criterion.method == .regex {
             for case .text(let regex) in criterion.patterns { _ = try MatchPattern.regex(regex) }
         }
-        for path: String in criterion.files { try add(file: path, as: .patterns(criterion.method)) }
+        if criterion.readsMaps { references.needsLevel7 = true }
+        let kind: FileUse.Kind = criterion.readsMaps ? .map(criterion.method) : .patterns(criterion.method)
+        for path: String in criterion.files { try add(file: path, as: kind) }
     }
 
     mutating func add(_ expression: Expression) throws(RuleError) {
         if expression.needsLevel4 { requireLevel4() }
         switch expression.fetch {
+        case .responseCookie: references.needsLevel7 = true
         case .usableServers(let pool?), .isServerUp(let pool?, _): add(pool: pool)
         case .counter(_, let tracker, let table): if tracker == nil || table != nil { add(table: table) }
         case .isAuthenticated(let list), .groups(let list):

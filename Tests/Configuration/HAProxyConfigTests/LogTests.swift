@@ -72,8 +72,7 @@ struct LogTests {
 
     @Test(arguments: [
         ("log ring@buffer local0", [3]), ("log \"${SYSLOG}:514\" local0", [3]), ("log-format %[var(proc.a)]", [3]),
-        ("error-log-format %ci", [3]),
-        ("http-request capture path len 9\ncapture request header A len 9\nlog-format %[capture.req.hdr(0)]", [3, 5]),
+        ("http-request capture path len 9\ncapture request header A len 9\nlog-format %[capture.req.hdr(0)]", [5]),
     ])
     func `What cannot be logged is listed, and the proxy stays`(lines: String, listed: [Int]) throws {
         let imported = try importListen(lines)

@@ -56,7 +56,7 @@ struct SettingTests {
     }
 
     @Test(arguments: [
-        "retries 500", "balance hdr(host)", "compression algo br", "stick on hdr(a)", "option spop-check",
+        "retries 500", "balance rdp-cookie", "compression algo br", "stick on ssl_fc_npn", "option spop-check",
         "timeout queue soon", "server a 192.0.2.2:80 source 192.0.2.1", "errorfile 503 /absent", "bind fd@3",
         "http-request set-var(proc.a) src", "server-template s 3 _web._tcp.example.org",
     ])
@@ -100,9 +100,12 @@ struct SettingTests {
         ("server a abns@app", "a abns@app"),
         (
             "server a db.consul:80 resolvers dns\nresolvers dns\n nameserver a 192.0.2.9:8600\n nameserver b ::1:53",
-            "a db.consul:80 resolvers 192.0.2.9:8600,[::1]:53"
+            "a db.consul:80 resolvers 192.0.2.9:8600,[::1]:53 resolve-interval 1s"
         ),
-        ("server a db.consul:80 resolvers dns\nresolvers dns\n parse-resolv-conf", "a db.consul:80"),
+        (
+            "server a db.consul:80 resolvers dns\nresolvers dns\n parse-resolv-conf\n timeout resolve 3s",
+            "a db.consul:80 resolve-interval 3s"
+        ),
         ("server-template s 4-4 192.0.2.2:80 weight 2", "s4 192.0.2.2:80 weight 2"),
         (
             "server a 192.0.2.2:80 ssl ca-file ca.pem\nglobal\n ca-base /etc/ca\n ssl-default-server-options no-tlsv12",

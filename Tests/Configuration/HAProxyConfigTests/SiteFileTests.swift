@@ -115,7 +115,7 @@ struct SiteFileTests {
     }
 
     @Test(arguments: [
-        "option nolinger", "dynamic-cookie-key x", "option h1-case-adjust-bogus-server", "bind 192.0.2.1:81 mss 1400",
+        "option nolinger", "dynamic-cookie-key x", "bind 192.0.2.1:81 mss 1400",
         "server a 192.0.2.2:80 max-reuse 5", "server a 192.0.2.2:80 pool-max-conn 0",
         "server a a.example.org:80 resolve-net 10.0.0.0/8", "server a a.example.org:80 init-addr libc,192.0.2.9",
         "stick-table type ip size 1k peers site store conn_cur", "stick-table type ip size 1k store conn_cur,gpc(2)",

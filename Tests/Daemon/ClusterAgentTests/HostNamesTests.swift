@@ -80,6 +80,28 @@ struct HostNamesTests {
         next.shutDown()
     }
 
+    @Test(arguments: ["interval", "check", "connection"])
+    func `A new address is found at the server's interval, or when the server fails`(cause: String) throws {
+        let directory = try TemporaryDirectory()
+        let answers = Mutex([addresses("10.0.0.8"), addresses("10.0.0.7")])
+        let names = try HostNames(
+            path: "\(directory)/names",
+            ask: { _ in answers.withLock { $0.popLast() } ?? .fault("unknown") },
+            changed: {}
+        )
+        defer { names.shutDown() }
+        var listener = planned(["a"])
+        listener.listener.servers[0].resolveInterval = cause == "interval" ? 100 : .longest
+        _ = names.complete([listener])
+        try waitUntil("the first answer") { names.version > 0 }
+        var report = ListenerStatus(name: "web")
+        let check = cause == "check" ? CheckReport(result: .refused, milliseconds: 0) : nil
+        report.servers = [ServerReport(name: "on-a", status: .up, node: .available, since: 0, lastCheck: check)]
+        report.servers[0].connectFailures = cause == "connection" ? 1 : 0
+        names.follow([report])
+        try waitUntil("the second answer") { names.address(of: "a") == IPAddress("10.0.0.8") }
+    }
+
     @Test
     func `Slots share out the addresses of a name, and keep theirs`() {
         var (table, listener) = (NameTable(), planned(["a", "a", "a"]))

@@ -60,6 +60,13 @@ SCENARIOS: list[Scenario] = [
     Scenario("http", "option httpchk", "check", answer),
     Scenario("http-get", "option httpchk GET /health", "check", answer),
     Scenario("http-host", "option httpchk;http-check send meth GET ver HTTP/1.1 hdr Host a.test", "check", answer),
+    Scenario(
+        "http-upgrade",
+        "option httpchk;http-check send meth GET ver HTTP/1.1 hdr Host a.test hdr Connection upgrade hdr Upgrade test"
+        ";http-check expect status 101",
+        "check",
+        lambda peer: peer.read(HEAD_END).send(b"HTTP/1.1 101 OK\r\nConnection: upgrade\r\nUpgrade: test\r\n\r\n").stay(),
+    ),
     Scenario("http-1.1-no-host", "option httpchk GET / HTTP/1.1", "check", answer),
     Scenario("http-post", "option httpchk POST /", "check", answer),
     Scenario(

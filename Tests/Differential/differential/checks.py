@@ -3,18 +3,13 @@
 The exit code is 0 if nothing differs, and 1 otherwise.
 """
 
-import argparse
-import os
-import subprocess
-import sys
 from collections.abc import Callable, Iterator
 
-from . import lab
+from . import lab, standalone
 from .check_differences import ALLOWED, Outcome
 from .check_scenarios import SCENARIOS, Scenario
 from .check_servers import PORTS, CheckServers, Script
 from .config import parse
-from .main import ROOT
 from .proxies import HAProxy, Haven, Health
 
 # By the name of the scenario.
@@ -63,15 +58,4 @@ def compare(programs: str, haproxy_program: str) -> list[str]:
 
 
 def main() -> int:
-    parser: argparse.ArgumentParser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--programs", default=f"{ROOT}/.build/debug", help="the directory with Haven's programs")
-    parser.add_argument("--haproxy", default=os.environ.get("HAPROXY", "haproxy"), help="the HAProxy program")
-    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
-    arguments: argparse.Namespace = parser.parse_args()
-    if os.geteuid() != 0:
-        parser.error("needs root to create namespaces")
-    if not arguments.inside:
-        return subprocess.run([*lab.UNSHARE, sys.executable, *sys.argv, "--inside"], check=False).returncode
-    problems: list[str] = compare(os.path.abspath(arguments.programs), arguments.haproxy)
-    print(*problems, f"{len(SCENARIOS)} checks compared, {len(problems)} problems", sep="\n")
-    return 1 if problems else 0
+    return standalone.main(__doc__, compare, f"{len(SCENARIOS)} checks")

@@ -9,13 +9,13 @@ import Testing
 /// Changes of a server's state in the syslog target.
 @Suite
 struct ServerEventTests {
-    private func configuration(_ receiver: LogReceiver, server: Endpoint) throws -> String {
+    private func configuration(_ receiver: LogReceiver, server: Endpoint, logsChecks: Bool = false) throws -> String {
         """
         global
         log \(receiver.address) local1 notice
         maxconn 10
         defaults
-        log global
+        \(logsChecks ? "" : "log global")
         timeout connect 30s
         timeout client 30s
         timeout server 30s
@@ -26,7 +26,8 @@ struct ServerEventTests {
         bind \(try TestNet.freeEndpoint())
         default_backend app
         backend app
-        server s \(server) check inter 200 rise 1 fall 1
+        \(logsChecks ? "log global\noption log-health-checks" : "")
+        server s \(server) check inter 200 rise \(logsChecks ? 2 : 1) fall 1
 
         """
     }
@@ -44,16 +45,18 @@ struct ServerEventTests {
         try receiver.next().replacing(#/\w{3} [ \d]\d [\d:]{8} (\w+)\[\d+\]/#) { $0.1 }.replacing(#/\d+ms/#, with: "T")
     }
 
-    @Test(.enabled(if: Invocation.find("haproxy") != nil, "haproxy is not installed"))
-    func `A server that fails and returns is logged as by HAProxy`() throws {
+    @Test(.enabled(if: Invocation.find("haproxy") != nil, "haproxy is not installed"), arguments: [false, true])
+    func `A server that fails and returns is logged as by HAProxy, also in its backend's log`(logsChecks: Bool) throws {
         func play(_ start: (String) throws -> AnyObject) throws -> [String] {
             let (receiver, server) = (try LogReceiver(), try TestNet.freeEndpoint())
-            let running = try start(try configuration(receiver, server: server))
+            let running = try start(try configuration(receiver, server: server, logsChecks: logsChecks))
             defer { _ = try? (running as? ChildProcess)?.stop(.kill) }
-            let down = [try next(receiver), try next(receiver)]
+            let down = try (0..<(logsChecks ? 3 : 2)).map { _ in try next(receiver) }
             let backend = try TestProxy(threads: 1)
             try backend.apply([PlannedListener(.test(server, []))])
-            return try withExtendedLifetime((running, backend)) { down + [try next(receiver)] }
+            return try withExtendedLifetime((running, backend)) {
+                down + (try (0..<(logsChecks ? 3 : 1)).map { _ in try next(receiver) })
+            }
         }
         let directory = try TestAuthority()
         let expected = try play { text in
@@ -67,7 +70,7 @@ struct ServerEventTests {
             return proxy
         }
         #expect(lines == expected)
-        #expect(lines[1] == "<136>haproxy: backend app has no server available!")
+        #expect(lines[logsChecks ? 2 : 1] == "<136>haproxy: backend app has no server available!")
     }
 
     @Test

@@ -17,15 +17,23 @@ extension IntegrationTests {
             let options = ["mode=tcp", "balance=random"]
             try create(cluster, "web", options + ["bind=\(Self.address):80", "stick=on src"])
             try create(cluster, "db", options + ["bind=\(Self.address):5000", "stick=on dst"])
+            try create(
+                cluster,
+                "app",
+                ["balance=random", "mode=http", "bind=\(Self.address):81", "stick=on url_param(id)"]
+            )
             for (index, name) in Self.nodes.enumerated() {
                 let place = "10.99.0.\(11 + index)"
                 try cluster.haven("ctl1", "lb", "server", "add", "web", name, "\(place):80", "check")
+                try cluster.haven("ctl1", "lb", "server", "add", "app", name, "\(place):80", "check")
                 try cluster.haven("ctl1", "lb", "server", "add", "db", name, "\(place):5000", "check", "backup")
             }
             let status = try cluster.waitUntil("the address is somewhere", on: "ctl1") {
                 $0.place(of: "VirtualIP") != nil
             }
-            try cluster.wait("both services answer") { try web(cluster) != nil && database(cluster) != nil }
+            try cluster.wait("all services answer") {
+                try web(cluster) != nil && database(cluster) != nil && app(cluster) != nil
+            }
             return try #require(status.place(of: "VirtualIP"))
         }
 
@@ -38,6 +46,11 @@ extension IntegrationTests {
         /// The server that answers a new connection to `web`; nil for no answer.
         private func web(_ cluster: TestCluster) throws -> String? {
             try cluster.fetch("http://\(Self.address)/")?.split(separator: " ").last.map(String.init)
+        }
+
+        /// Likewise for a session of `app`.
+        private func app(_ cluster: TestCluster) throws -> String? {
+            try cluster.fetch("http://\(Self.address):81/?id=token")?.split(separator: " ").last.map(String.init)
         }
 
         /// Likewise for `db`, asked from the client's machine or from a node.
@@ -79,10 +92,12 @@ extension IntegrationTests {
             let writer = try #require(try database(cluster))
             #expect(try known(cluster, "web") == home)
             #expect(try known(cluster, "db") == writer)
+            let session = try known(cluster, "app")
+            #expect(try cluster.haven(start, "lb", "stick", "app").contains("  (hidden key) \(session),"))
             for next in Self.nodes.filter({ $0 != start }) + [start] {
                 try cluster.haven("ctl1", "resource", "move", "VirtualIP", next)
                 for _ in 0..<5 {
-                    #expect(try web(cluster) == home)
+                    #expect(try web(cluster) == home && app(cluster) == session)
                     #expect(try database(cluster) == writer)
                 }
                 #expect(try database(cluster, from: next) == writer)

@@ -1,5 +1,6 @@
 import AdminAPI
 import ArgumentParser
+import LoadBalancerModel
 import Primitives
 
 /// `lb stick`.
@@ -52,7 +53,7 @@ struct StickCommand: AgentCommand {
     static func text(_ view: StickTableView) -> String {
         var lines = ["\(view.listener): \(view.count) \(view.count == 1 ? "entry" : "entries"), known to \(view.node)"]
         lines += view.entries.map { entry in
-            let client = entry.client?.description ?? "all clients"
+            let client = entry.client?.description ?? (view.settings.key == .rules ? "(hidden key)" : "all clients")
             return "  \(client) \(entry.server ?? "(removed)"), used \(TimeText.date(entry.usedAt))"
         }
         return lines.joined(separator: "\n")

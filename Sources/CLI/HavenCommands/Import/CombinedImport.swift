@@ -80,7 +80,7 @@ struct CombinedImport {
                 resolve: files.host.resolve
             )
             host.ignoresChroot = { target.ignoresChroot($0, $1, files.host) }
-            host.hasSetSource = target.hasSetSource
+            host.protocolLevel = target.protocolLevel
             let imported: ImportedProxies = ImportedProxies(files: own, host: host)
             var variant: ClusterConfiguration = configuration
             variant.listeners = imported.listeners

@@ -4,10 +4,11 @@ import LoadBalancerModel
 
 /// What an import of haproxy.cfg knows of the running cluster, so that an unchanged file keeps its meaning.
 struct ImportTarget {
-    /// The protocol levels whose releases synced files, but had no `set-src`.
-    private static let levelsWithoutSetSource: ClosedRange<UInt8> = 4...5
+    /// The protocol levels of former releases that synced files.
+    private static let formerLevels: ClosedRange<UInt8> = 4...6
 
-    var hasSetSource: Bool = true
+    /// The level that the result must not exceed.
+    var protocolLevel: UInt8 = .max
     /// The Unix sockets of the running servers.
     private var sockets: Set<String> = []
 
@@ -18,7 +19,9 @@ struct ImportTarget {
     /// Without an agent, nothing is known.
     init(asking session: Session) {
         self.init(try? session.configuration().0)
-        hasSetSource = !Self.levelsWithoutSetSource.contains((try? session.status())?.level ?? 0)
+        if let level: UInt8 = (try? session.status())?.level, Self.formerLevels.contains(level) {
+            protocolLevel = level
+        }
     }
 
     /// Releases before protocol level 6 ignored `chroot`, so a site may have given the real path of a socket.

@@ -1,5 +1,6 @@
 import LoadBalancerModel
 import Primitives
+import RuleLanguage
 import Rules
 
 /// The output of `lb explain`.
@@ -49,6 +50,7 @@ enum ExplanationText {
             if unusable.contains(server.name) { return "\(server.name) (down)" }
             return server.isBackup ? "\(server.name) (backup)" : server.name
         }
-        return "\(names.joined(separator: ", ")); balance \(pool.balance.rawValue)"
+        let method: String = pool.rules?.balanceHash.map { "hash \($0)" } ?? pool.balance.rawValue
+        return "\(names.joined(separator: ", ")); balance \(method)"
     }
 }

@@ -24,10 +24,15 @@ struct SyncFiles {
         (empty, environment) = (inputs.empty, host.environment)
     }
 
-    /// Whether the cluster has these files as the release of protocol level 5 imported them.
-    func matchAtLevel5(_ current: ClusterConfiguration, on node: NodeName, _ host: HostAccess) -> Bool {
+    /// Whether the cluster has these files as a former release imported them.
+    func matchFormerRelease(_ current: ClusterConfiguration, on node: NodeName, _ host: HostAccess) -> Bool {
+        [5, 6].contains { match(current, at: $0, on: node, host) }
+    }
+
+    private func match(_ current: ClusterConfiguration, at level: UInt8, on node: NodeName, _ host: HostAccess) -> Bool
+    {
         var target: ImportTarget = ImportTarget(current)
-        target.hasSetSource = false
+        target.protocolLevel = level
         let referenced: ReferencedFiles = ReferencedFiles(host: host, root: nil)
         guard let older: CombinedImport = try? CombinedImport(imported.inputs, files: referenced, target: target) else {
             return false
@@ -35,7 +40,7 @@ struct SyncFiles {
         var files: SyncFiles = self
         files.imported = older
         guard var source: SyncSource = try? files.source(on: node, host, current: current) else { return false }
-        source.configuration.reduceToLevel5()
+        if level < 6 { source.configuration.reduceToLevel5() }
         return (try? SyncPlan(source, author: node, current: current, version: 0))?.changesSharedSettings == false
     }
 

@@ -158,7 +158,7 @@ struct SyncRun {
     ) -> String? {
         guard plan.changesSharedSettings, !command.force, let record: SyncRecord = current.sync, record.author != node,
             let receipt: SyncReceipt = SyncReceipt.read(session), receipt.digest == digest,
-            receipt.serial < record.serial, !files.matchAtLevel5(current, on: node, session.host)
+            receipt.serial < record.serial, !files.matchFormerRelease(current, on: node, session.host)
         else { return nil }
         for difference in ConfigurationDifference.between(current, plan.configuration) {
             session.printError("not applied: \(difference)")

@@ -110,10 +110,7 @@ struct CheckConverter {
             check.host = check.host ?? String(host)
             check.uri = host.endIndex == rest.endIndex ? "/" : String(rest[host.endIndex...])
         }
-        // The check sets these itself.
-        let headers: [CheckHeader] = (check.headers ?? []).filter {
-            !["connection", "content-length"].contains($0.name.lowercased())
-        }
+        let headers: [CheckHeader] = (check.headers ?? []).filter { isKept($0, of: check, option) }
         check.headers = headers.isEmpty ? nil : headers
         if check.method != check.method.uppercased() {
             let reason: String = "methods are case-sensitive, so Haven sends \(check.method.uppercased())"
@@ -131,6 +128,23 @@ struct CheckConverter {
             draft.report.add(.missing, option, "the headers of a check are sent as written, without expressions")
         }
         return check
+    }
+
+    private func isKept(_ header: CheckHeader, of check: HTTPCheck, _ option: Directive) -> Bool {
+        let name: String = header.name.lowercased()
+        // HAProxy computes the framing too.
+        if name != "connection" { return name != "content-length" && name != "transfer-encoding" }
+        // The check sends this one itself.
+        if header.value.lowercased() == "close", check.version == .http11 { return false }
+        if !draft.hasLevel7 {
+            draft.report.add(
+                .warning,
+                option,
+                "the check's Connection header needs protocol level 7",
+                "upgrade every node"
+            )
+        }
+        return draft.hasLevel7
     }
 
     private mutating func convertScript(_ rules: [Directive]) {

@@ -25,7 +25,10 @@ struct GlobalSettings {
         ),
         (.missing, Explanation("Haven limits connections by listener", "use maxconn"), ["maxsslconn"]),
         (
-            .missing, Explanation("Haven has no equivalent, and clients may notice"),
+            .warning, Explanation(ProxyKeywords.headerCase), ["h1-case-adjust", "h1-case-adjust-file"]
+        ),
+        (
+            .note, Explanation("it only tunes TLS or HTTP/2, and clients get the same responses"),
             [
                 "tune.ssl.lifetime", "tune.ssl.maxrecord", "tune.h2.initial-window-size", "tune.h2.max-frame-size",
                 "tune.h2.header-table-size",
@@ -63,7 +66,12 @@ struct GlobalSettings {
             case .peers: list(section, .note, "all nodes of the cluster share the entries of stick rules", &report)
             case .resolvers:
                 resolvers[section.name] = section.directives
-                list(section, .note, "each node resolves names every 10 s, and keeps the last answer", &report)
+                list(
+                    section,
+                    .note,
+                    "each node resolves names by itself, and keeps the last answer while that fails",
+                    &report
+                )
             case .ring, .logForward, .logProfile, .traces:
                 list(section, .missing, ProxyKeywords.logging.reason, &report)
             default: list(section, .missing, "Haven has no equivalent of this section", &report)

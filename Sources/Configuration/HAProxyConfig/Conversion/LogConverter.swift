@@ -7,7 +7,10 @@ import RuleLanguage
 ///
 /// A line that cannot be converted is listed; it never keeps a proxy from being imported.
 struct LogConverter {
-    static let keywords: Set<String> = Set(formats + switches.map { "option \($0)" } + ["log", "log-tag", "capture"])
+    static let keywords: Set<String> = Set(
+        formats + switches.map { "option \($0)" } + ["log", "log-tag", "capture", checks]
+    )
+    private static let checks: String = "option log-health-checks"
     /// The last of these lines counts.
     private static let formats: [String] = ["log-format", "option httplog", "option httpslog", "option tcplog"]
     private static let switches: [String] = ["dontlognull", "dontlog-normal", "log-separate-errors"]
@@ -21,20 +24,49 @@ struct LogConverter {
     }
 
     func convert() {
-        guard draft.proxy.isFrontend else {
-            for line in lines where !line.isInherited {
-                draft.report.add(.note, line, "the listener logs the requests and the changes of servers")
-            }
-            return
+        if let line: Directive = last(Self.checks), !line.isNegated, draft.hasLevel7, hasServers {
+            draft.set("log-health-checks", "true", from: line)
         }
+        guard draft.proxy.isFrontend else { return convertBackend() }
         for line in lines { draft.report.carry(line) }
         for name in Self.switches {
             guard let line: Directive = last("option \(name)"), !line.isNegated else { continue }
             draft.set(name, "true", from: line)
         }
         let hasAllCaptures: Bool = convertCaptures()
-        convertTargets()
+        if draft.context.globals.all("log").isEmpty {
+            for line in lines where line.keyword == "log" && line.value == "global" {
+                draft.report.add(.note, line, "the global section has no log line, so nothing is logged")
+            }
+        }
+        convertTargets(sources(in: lines))
         convertFormat(hasAllCaptures: hasAllCaptures)
+    }
+
+    private var hasServers: Bool { !draft.proxy["server"].isEmpty || !draft.proxy["server-template"].isEmpty }
+
+    /// A backend logs the events of its servers, which its listeners' targets get anyway.
+    private func convertBackend() {
+        let topology: Topology = draft.context.topology
+        let served: [[String]] = topology.sources[draft.index].flatMap { sources(in: topology.proxies[$0].directives) }
+            .map(\.words)
+        // Events go only to syslog, and a target that Haven lacks must not refuse a sync that used to pass.
+        let own: [Directive] = sources(in: lines).filter { line in
+            !served.contains(line.words) && line.defect == nil
+                && (try? LogTarget(words: line.arguments))?.destination.isSyslog == true
+        }
+        if draft.hasLevel7, hasServers { convertTargets(own) }
+        for line in lines {
+            let isKept: Bool =
+                line.keyword == Self.checks
+                ? draft.origins["log-health-checks"] != nil
+                : ["log", "log-tag"].contains(line.keyword) && draft.origins["log"] != nil
+            if isKept {
+                draft.report.carry(line)
+            } else if !line.isInherited {
+                draft.report.add(.note, line, "the listener logs the requests and the changes of servers")
+            }
+        }
     }
 
     private func last(_ keyword: String) -> Directive? { lines.last { $0.keyword == keyword } }
@@ -47,20 +79,14 @@ struct LogConverter {
 
     // MARK: Targets
 
-    private func convertTargets() {
-        let globals: [Directive] = draft.context.globals.all("log")
-        var sources: [Directive] = []
-        for line in lines where line.keyword == "log" {
-            if line.isNegated {
-                sources = []
-            } else if line.value != "global" {
-                sources.append(line)
-            } else if globals.isEmpty {
-                draft.report.add(.note, line, "the global section has no log line, so nothing is logged")
-            } else {
-                sources += globals
-            }
+    /// The lines that name a proxy's targets, with those of the `global` section in the place of `log global`.
+    private func sources(in directives: [Directive]) -> [Directive] {
+        directives.filter { $0.keyword == "log" }.reduce([]) { sources, line in
+            line.isNegated ? [] : sources + (line.value == "global" ? draft.context.globals.all("log") : [line])
         }
+    }
+
+    private func convertTargets(_ sources: [Directive]) {
         for line in sources where isUsable(line) {
             draft.report.carry(line)
             guard let target: LogTarget = target(of: line), draft.listener.accessLog?.targets?.contains(target) != true

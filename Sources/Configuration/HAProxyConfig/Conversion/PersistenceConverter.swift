@@ -2,6 +2,7 @@ import ConfigurationSchema
 import ImportReport
 import LoadBalancerModel
 import Primitives
+import RuleLanguage
 
 /// Converts `cookie`, `stick` and `stick-table`.
 struct PersistenceConverter {
@@ -13,7 +14,11 @@ struct PersistenceConverter {
 
     func convert() {
         if let cookie: Directive = draft.takeLast("cookie") { convert(cookie: cookie) }
-        convertRules(draft.take(["stick"]))
+        convertPlainRules(draft.proxy["stick"])
+    }
+
+    /// Call it after `RuleConverter`, which takes the other `stick` lines.
+    func convertTable() {
         guard let table: Directive = draft.takeLast("stick-table") else { return }
         let counters: CounterTableLine? = CounterTableLine(table)
         if draft.listener.stick != nil {
@@ -45,29 +50,39 @@ struct PersistenceConverter {
         draft.set("cookie", words.joined(separator: " "), from: cookie)
     }
 
-    private func convertRules(_ rules: [Directive]) {
-        let all: Set<[String]> = Set(rules.map(\.arguments))
-        for rule in rules {
+    /// Takes the lines if they are just `on src` or include `on dst`, and all of them before protocol level 7.
+    private func convertPlainRules(_ lines: [Directive]) {
+        let all: Set<[String]> = Set(lines.map(\.arguments))
+        func key(of rule: Directive) -> StickinessKey? {
             // `stick on` is short for a `match` and a `store-request`.
             let partner: String? = ["on": "on", "match": "store-request", "store-request": "match"][rule[1]]
             let isPaired: Bool = partner.map { all.contains([$0] + rule.words.dropFirst(2)) } ?? false
             let isPlain: Bool = rule.words.count == 3 || rule.words.dropFirst(3) == ["table", draft.proxy.name]
-            let key: StickinessKey? = StickinessKey(rawValue: rule[2])
-            if isPaired, isPlain, key != nil, draft.listener.stick?.key ?? key == key {
-                draft.set("stick", "on \(rule[2])", from: rule)
+            return isPaired && isPlain ? ["src": .source, "dst": .destination][rule[2]] : nil
+        }
+        let keys: [StickinessKey?] = lines.map(key(of:))
+        guard keys.allSatisfy({ $0 == .source }) || keys.contains(.destination) || !draft.hasLevel7 else { return }
+        for rule in draft.take(["stick"]) {
+            if let key: StickinessKey = key(of: rule), draft.listener.stick?.key ?? key == key {
+                draft.set("stick", "on \(key.rawValue)", from: rule)
+            } else if draft.hasLevel7 {
+                draft.report.add(.missing, rule, "stick on dst cannot be combined with other stick rules")
             } else {
-                let reason: String = "Haven has one stick on src or dst for each pool, without a condition"
-                draft.report.add(.missing, rule, reason, "use that, or a cookie")
+                draft.report.add(.missing, rule, "it needs protocol level 7", "upgrade every node")
             }
         }
     }
 
     private func convert(table: Directive, hasCounters: Bool) {
         var rest: ArraySlice<String> = table.words.dropFirst()
+        var length: Int?
         while let word: String = rest.popFirst() {
             let value: String = word == "nopurge" ? "" : rest.popFirst() ?? ""
             switch word {
-            case "type", "len", "peers", "srvkey": break
+            case "type" where value == "string" || value == "binary":
+                length = length ?? CounterTableSettings.defaultKeyBytes
+            case "len": length = Int(value).map { min(max($0, 1), RuleLimits.counterKeyBytes.upperBound) }
+            case "type", "peers", "srvkey": break
             case "store" where hasCounters || ["server_id", "server_key", "server_name"].contains(value): break
             case "size": convert(size: value, of: table)
             case "expire": convert(expiry: value, of: table)
@@ -75,6 +90,13 @@ struct PersistenceConverter {
             default: draft.report.add(.missing, table, "the table is kept without \(word) \(value)")
             }
         }
+        guard let length, draft.listener.stick?.key == .rules else { return }
+        if !hasCounters { draft.listener.changeRules { $0.stickKeyBytes = length } }
+        draft.report.add(
+            .note,
+            table,
+            "a takeover does not copy its entries, so these clients may change their server once"
+        )
     }
 
     private func convert(size text: String, of table: Directive) {

@@ -59,6 +59,7 @@ struct ProxyConversion {
         var rules: RuleConverter = RuleConverter(draft: draft)
         rules.convert()
         StatsConverter(draft: draft).convert(after: &rules)
+        PersistenceConverter(draft: draft).convertTable()
         draft.finish()
         ServiceTraps(draft: draft).warn()
     }

@@ -39,6 +39,8 @@ final class ProxyDraft {
     var serverOrigins: [Directive] = []
     /// The `sni` of its servers, if that is an expression.
     var computedName: ServerOption?
+    /// The expression that its `balance` line hashes.
+    var balanceHash: (expression: String, line: Directive)?
     /// Whether a TLS server has no `sni`, and would get the computed one too.
     var hasUnnamedTLSServer: Bool = false
     private var pending: [(keyword: String, directive: Directive)] = []
@@ -54,6 +56,9 @@ final class ProxyDraft {
     }
 
     var isHTTP: Bool { listener.mode == .http }
+
+    /// Whether every node knows the settings of protocol level 7.
+    var hasLevel7: Bool { context.host.protocolLevel >= 7 }
 
     /// Removes and returns the lines with these keywords, in their order.
     func take(_ keywords: [String]) -> [Directive] {
@@ -170,8 +175,8 @@ final class ProxyDraft {
                 report.add(.note, directive, "Haven does not have this option")
             } else if keyword == "timeout tarpit", !context.topology.hasTarpit {
                 report.add(.note, directive, "no rule uses tarpit")
-            } else if let listing, listing.kind == .note {
-                report.add(.note, directive, listing.explanation)
+            } else if let listing, listing.kind != .missing {
+                report.add(listing.kind, directive, listing.explanation)
             } else if AccessRestriction.isSuggested(by: directive) {
                 exclude(directive, listing?.explanation ?? unknown)
             } else {

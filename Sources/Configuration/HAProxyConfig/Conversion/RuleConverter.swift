@@ -34,11 +34,13 @@ struct RuleConverter {
         convertRoutes()
         for rule in draft.take(["ignore-persist"]) { keepOrDrop(rule, \.ignorePersist) }
         for rule in draft.take(["use-server"]) { convertServerChoice(rule) }
+        convertSticks(draft.take(["stick"]))
         convertCompression()
         convertPlaceholder()
         convertErrorFiles()
         convertSettings()
         draft.listener.rules = rules == ListenerRules() ? nil : rules
+        if rules.stickRules != nil { draft.listener.stick = Stickiness(.rules) }
     }
 
     /// The stored form of a `stats http-request` line, or why it cannot be used.
@@ -75,7 +77,7 @@ struct RuleConverter {
             // An HTTP listener evaluates its rules when the request is complete.
             rules.inspectDelay = delay == 0 || draft.isHTTP ? nil : delay
         } else if rule[2] == "capture" || rule[2] == "set-log-level" {
-            draft.report.add(.missing, rule, ProxyKeywords.logging)
+            draft.report.add(.warning, rule, ProxyKeywords.logging)
         } else if rule[2] == "silent-drop" {
             substitute([rule.value, "reject"] + rule.condition, for: rule, \.tcpRequest)
         } else {
@@ -87,7 +89,7 @@ struct RuleConverter {
     @discardableResult
     private mutating func convertHTTP(_ rule: Directive, _ list: List) -> Bool {
         switch rule.value {
-        case "capture", "set-log-level": draft.report.add(.missing, rule, ProxyKeywords.logging)
+        case "capture", "set-log-level": draft.report.add(.warning, rule, ProxyKeywords.logging)
         case "silent-drop":
             substitute([list == \.httpRequest ? "reject" : "deny"] + rule.condition, for: rule, list)
         case "tarpit":
@@ -174,6 +176,21 @@ struct RuleConverter {
         }
     }
 
+    /// The lines that `PersistenceConverter` has left, because they are more than a plain `on src` or `on dst`.
+    private mutating func convertSticks(_ lines: [Directive]) {
+        for rule in lines {
+            var words: [String] = rule.arguments
+            if words.dropFirst(2).starts(with: ["table", draft.proxy.name]) { words.removeSubrange(2...3) }
+            if rules.stickRules?.count == RuleLimits.stickRules {
+                draft.report.add(.missing, rule, "a pool has at most \(RuleLimits.stickRules) stick rules")
+            } else if let problem: Explanation = keep(words, in: \.stickRules) {
+                draft.report.add(.missing, rule, problem)
+            } else {
+                draft.origins["stick"] = rule
+            }
+        }
+    }
+
     private mutating func convertCompression() {
         for line in draft.proxy["filter"] where line.arguments == ["compression"] { draft.take(line) }
         for line in draft.take(["compression"]) where line.arguments != ["direction", "response"] {
@@ -191,6 +208,7 @@ struct RuleConverter {
     private mutating func convertPlaceholder() {
         guard draft.isHTTP, !draft.proxy.isFrontend, rules == ListenerRules(),
             ["server", "server-template", "stats"].allSatisfy({ draft.proxy[$0].isEmpty }),
+            draft.proxy["stick-table"].last.flatMap(CounterTableLine.init) == nil,
             draft.context.topology.isConditional[draft.index] == true
         else { return }
         rules.httpRequest = ["return status 503 default-errorfiles if { nbsrv eq 0 }"]
@@ -217,6 +235,9 @@ struct RuleConverter {
     }
 
     private mutating func convertSettings() {
+        if let (expression, line): (String, Directive) = draft.balanceHash {
+            set(\.balanceHash, expression, from: line)
+        }
         if let name: ServerOption = draft.computedName {
             set(\.serverSNI, name.value, from: name.directive)
             if draft.hasUnnamedTLSServer {
@@ -271,7 +292,7 @@ struct RuleConverter {
 
     /// Appends a line to a list, or returns why it cannot be used.
     private mutating func keep(_ words: [String], in list: List) -> Explanation? {
-        if !draft.context.host.hasSetSource, list != \.acls,
+        if draft.context.host.protocolLevel < 6, list != \.acls,
             words.dropFirst(list == \.tcpRequest ? 1 : 0).first == "set-src"
         {
             return Explanation("set-src needs protocol level 6", "upgrade every node")
@@ -304,6 +325,9 @@ struct RuleConverter {
     private func check(_ trial: ListenerRules) -> Result<RuleReferences, Explanation> {
         do throws(RuleProblems) {
             let parsed: ParsedRules = try trial.parse(isHTTP: draft.isHTTP)
+            if parsed.references.needsLevel7, !draft.hasLevel7 {
+                return .failure(Explanation("it needs protocol level 7", "upgrade every node"))
+            }
             let lists: [UserList] = draft.context.userLists.lists
             for name in parsed.references.userLists where !lists.contains(where: { $0.name == name }) {
                 return .failure(Explanation("there is no userlist \(name)", "import all of HAProxy's files together"))

@@ -57,9 +57,12 @@ struct ServerConverter {
                 let others: [String] = places[server.placeText] ?? []
                 if server.host != nil, own.count > 1 { server.addressSlot = others.count + 1 }
                 if let other: String = others.first, server.addressSlot == nil {
-                    let reason: String = "it has the address of server \(other)"
-                    draft.report.add(.missing, directive, reason, "raise the weight of that one instead")
-                    break
+                    guard draft.hasLevel7 else {
+                        let reason: String = "it has the address of server \(other), which needs protocol level 7"
+                        draft.report.add(.missing, directive, reason, "upgrade every node")
+                        break
+                    }
+                    server.sharesAddress = true
                 }
                 places[server.placeText] = others + [name]
                 if name != old { draft.report.add(.note, directive, "it is named \(name) in Haven") }

@@ -64,6 +64,11 @@ struct ServerOptionConverter {
         guard server.host != nil, let section: [Directive] = draft.context.globals.resolvers[option.value] else {
             return
         }
+        if draft.hasLevel7 {
+            let line: Directive? = section.last { $0[0] == "timeout" && $0[1] == "resolve" }
+            let interval: Setting = Setting(name: "resolve-interval", value: line?[2] ?? "1s")
+            _ = draft.apply(Server.options, interval, to: &server, from: line ?? option.directive)
+        }
         let addresses: [String] = section.filter { $0[0] == "nameserver" }.map { line in
             let address: Substring = line[2].split(separator: "@").last ?? ""
             guard let colon: Substring.Index = address.lastIndex(of: ":") else { return String(address) }

@@ -2,6 +2,7 @@ import ConfigurationSchema
 import ImportReport
 import LoadBalancerModel
 import Primitives
+import RuleLanguage
 
 /// Converts the plain settings of a proxy, and writes HAProxy's defaults out where Haven's differ.
 struct SettingConverter {
@@ -61,7 +62,8 @@ struct SettingConverter {
         draft.listener.timeouts.serverFin = timeout("server-fin")
         draft.listener.timeouts.queue = timeout("queue")
         draft.listener.timeouts.check = timeout("check")
-        draft.listener.timeouts.tunnel = timeout("tunnel") ?? (draft.isHTTP ? implicitTunnelTimeout : nil)
+        draft.listener.timeouts.tunnel = timeout("tunnel")
+        if draft.isHTTP, draft.listener.timeouts.tunnel == nil { convertImplicitTunnelTimeout() }
         convertBalance()
         convertRetries()
         if let option: Directive = draft.takeLast("option allbackups") { draft.set("allbackups", "true", from: option) }
@@ -109,11 +111,16 @@ struct SettingConverter {
         return Self.longest("timeout \(name)", of: draft.context.topology.targets[draft.index], draft) ?? own
     }
 
-    /// Without a tunnel timeout, an idle tunnel ends with the shorter of the client and server timeouts.
-    private var implicitTunnelTimeout: Milliseconds {
+    /// Without a tunnel timeout, the server timeout ends an idle tunnel, and a shorter client timeout one direction.
+    private func convertImplicitTunnelTimeout() {
         let frontends: [Int] =
             draft.context.topology.sources[draft.index] + (draft.proxy.isFrontend ? [draft.index] : [])
-        return min(Self.longest("timeout client", of: frontends, draft) ?? .longest, draft.listener.timeouts.server)
+        let client: Milliseconds = Self.longest("timeout client", of: frontends, draft) ?? .longest
+        if client < draft.listener.timeouts.server, draft.hasLevel7 {
+            draft.listener.timeouts.isTunnelPerSide = true
+        } else {
+            draft.listener.timeouts.tunnel = min(client, draft.listener.timeouts.server)
+        }
     }
 
     /// The longest value of a timeout among proxies; nil if one of them has none.
@@ -126,8 +133,13 @@ struct SettingConverter {
 
     private func convertBalance() {
         if let balance: Directive = draft.takeLast("balance"), !balance.value.isEmpty {
+            let length: Int = balance.value.hasPrefix("hdr(") ? 1 : 2
             if balance.value == "uri", !draft.isHTTP {
                 draft.report.add(.warning, balance, "HAProxy uses roundrobin in TCP mode", "add mode http")
+            } else if let key: String = ListenerRules.balanceHash(
+                balance.arguments.prefix(length).joined(separator: " ")
+            ) {
+                convertHash(of: key, balance, hasArguments: balance.arguments.count > length)
             } else if draft.set("balance", balance.value, from: balance), balance.arguments.count > 1 {
                 draft.report.add(.missing, balance, "the algorithm is kept without its arguments")
             }
@@ -137,6 +149,17 @@ struct SettingConverter {
         {
             draft.report.add(.warning, hash, "Haven has its own hash function, so a client may change its server once")
         }
+    }
+
+    private func convertHash(of key: String, _ line: Directive, hasArguments: Bool) {
+        guard draft.isHTTP || line.value == "hash" else {
+            return draft.report.add(.warning, line, "HAProxy uses roundrobin in TCP mode", "add mode http")
+        }
+        guard draft.hasLevel7 else {
+            return draft.report.add(.missing, line, "it needs protocol level 7", "upgrade every node")
+        }
+        draft.balanceHash = (key, line)
+        if hasArguments { draft.report.add(.missing, line, "the algorithm is kept without its arguments") }
     }
 
     private func convertRetries() {

@@ -40,16 +40,20 @@ enum ProxyKeywords {
 
     static let harmless: Explanation = Explanation("it only tunes or labels HAProxy itself")
     static let logging: Explanation = Explanation("Haven's access log has no equivalent")
+    static let headerCase: String = "Haven keeps the case in which a header name arrives, which is lower case in HTTP/2"
 
     /// Keywords that only observe or tune, and so never decide what becomes of a request.
     static let incidental: [String: Listing] = table([
-        (.missing, logging, ["log-format-sd", "error-log-format", "declare", "option http-ignore-probes"]),
+        (.warning, logging, ["log-format-sd", "error-log-format", "declare", "log-steps"]),
+        (
+            .note, Explanation("Haven never answers a silent connection, and logs it unless dontlognull is set"),
+            ["option http-ignore-probes"]
+        ),
         (.warning, Explanation("Haven logs a request when it ends, with its whole size and time"), ["option logasap"]),
         (.warning, Explanation("Haven counts the bytes of a stream when it ends"), ["option contstats"]),
-        (.missing, Explanation("Haven counts by listener, not by bind"), ["option socket-stats"]),
+        (.warning, Explanation("Haven counts by listener, not by bind"), ["option socket-stats"]),
         (.missing, Explanation("Haven closes connections in order, not with a reset"), ["option nolinger"]),
         (.missing, Explanation("alerts are set for the whole cluster", "use haven alert create"), ["email-alert"]),
-        (.note, Explanation("changes of a server's state are in the journal"), ["option log-health-checks"]),
         (.note, Explanation("it only labels the proxy"), ["description", "id", "guid"]),
         (
             .note, Explanation("Haven keeps the state of servers by itself"),
@@ -73,7 +77,7 @@ enum ProxyKeywords {
             ["dynamic-cookie-key"]
         ),
         (
-            .missing, Explanation("Haven keeps the case in which a header name arrives, and never changes it"),
+            .warning, Explanation(headerCase),
             ["option h1-case-adjust-bogus-client", "option h1-case-adjust-bogus-server"]
         ),
         (.missing, Explanation("Haven refuses requests without delay"), ["timeout tarpit"]),

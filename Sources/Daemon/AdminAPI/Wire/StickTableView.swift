@@ -26,7 +26,7 @@ public struct StickTableView: Hashable, Codable, Sendable {
 
 /// One entry of a stick table.
 public struct StickEntryView: Hashable, Codable, Sendable {
-    /// The client's address; nil where all clients go to one server.
+    /// The client's address; nil where all clients go to one server, and for a key that is no address.
     public var client: IPAddress?
     /// The server; nil for one that is no longer configured.
     public var server: String?

@@ -1,3 +1,4 @@
+import Balancing
 import Foundation
 import LinuxIO
 import LoadBalancerModel
@@ -10,13 +11,19 @@ import Synchronization
 ///
 /// Answers are kept in a file, so that an agent that starts while nobody answers goes on with the last ones.
 final class HostNames: Sendable {
-    /// How often each name is asked for.
-    static let interval = Duration.seconds(10)
+    /// The least time between two queries that a failing server causes.
+    private static let failureInterval: Duration = .seconds(1)
 
     private struct State {
         var table: NameTable
         /// When each name that is wanted is asked for next.
         var due: [String: Instant] = [:]
+        var lastAnswers: [String: Instant] = [:]
+        /// The shortest `resolve-interval` of each query's servers.
+        var intervals: [String: Milliseconds] = [:]
+        /// The query of each server that has a name.
+        var queries: [ServerKey: String] = [:]
+        var connectFailures: [ServerKey: UInt64] = [:]
         /// The keys in the table that each query answers.
         var keys: [String: [String]] = [:]
         /// Those of servers; the others belong to log targets, which report their own faults.
@@ -80,18 +87,54 @@ final class HostNames: Sendable {
             wanted.insert(host)
         }
         let keys: [String: [String]] = Dictionary(grouping: wanted.sorted(), by: HostQuery.withoutSlot)
+        var (queries, intervals): ([ServerKey: String], [String: Milliseconds]) = ([:], [:])
+        for listener in serverKeys.isEmpty ? [] : listeners.map(\.listener) {
+            for server in listener.servers {
+                guard let query: String = HostQuery.text(for: server).map(HostQuery.withoutSlot) else { continue }
+                queries[ServerKey(listener: listener.name, server: server.name)] = query
+                intervals[query] = min(
+                    intervals[query] ?? .longest,
+                    server.resolveInterval ?? Server.usualResolveInterval
+                )
+            }
+        }
         let (table, isNew) = state.withLock { state in
-            let isNew: Bool = keys != state.keys
+            let isNew: Bool = keys != state.keys || intervals != state.intervals
             if isNew {
-                state.due = state.due.filter { keys[$0.key] == state.keys[$0.key] }
+                state.due = state.due.filter {
+                    keys[$0.key] == state.keys[$0.key] && intervals[$0.key] == state.intervals[$0.key]
+                }
+                state.lastAnswers = state.lastAnswers.filter { keys[$0.key] != nil }
                 for name in keys.keys where state.due[name] == nil { state.due[name] = .zero }
                 state.table.keepOnly(wanted.union(keys.keys))
             }
-            (state.keys, state.serverKeys) = (keys, serverKeys)
+            (state.keys, state.serverKeys, state.queries, state.intervals) = (keys, serverKeys, queries, intervals)
             return (state.table, isNew)
         }
         if isNew { worker.wake() }
         return wanted.isEmpty ? listeners : listeners.map(table.complete)
+    }
+
+    /// Resolves the names of failing servers early, because they may have moved.
+    func follow(_ reports: [ListenerStatus]) {
+        let isSooner: Bool = state.withLock { state in
+            let (due, former): ([String: Instant], [ServerKey: UInt64]) = (state.due, state.connectFailures)
+            state.connectFailures = [:]
+            for listener in state.queries.isEmpty ? [] : reports {
+                for server in listener.servers {
+                    let key: ServerKey = ServerKey(listener: listener.name, server: server.name)
+                    guard let query: String = state.queries[key], let last: Instant = state.lastAnswers[query] else {
+                        continue
+                    }
+                    state.connectFailures[key] = server.connectFailures
+                    let isFailing: Bool =
+                        server.lastCheck?.result.isPass == false || server.connectFailures > former[key] ?? 0
+                    if isFailing { state.due[query] = due[query].map { min($0, last + Self.failureInterval) } }
+                }
+            }
+            return state.due != due
+        }
+        if isSooner { worker.wake() }
     }
 
     /// Ends the thread, after the answer that it waits for.
@@ -117,7 +160,9 @@ final class HostNames: Sendable {
     private func receive(_ answer: HostLookup.Answer, for name: String) {
         let text = state.withLock { state -> String? in
             guard state.due[name] != nil else { return nil }
-            state.due[name] = Clock.monotonic() + Self.interval
+            let now: Instant = Clock.monotonic()
+            state.lastAnswers[name] = now
+            state.due[name] = now + (state.intervals[name] ?? Server.usualResolveInterval).duration
             guard state.table.receive(answer, for: name, keys: state.keys[name]) else { return nil }
             state.version += 1
             return state.table.text

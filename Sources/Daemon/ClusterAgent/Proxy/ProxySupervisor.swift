@@ -363,6 +363,7 @@ final class ProxySupervisor: Sendable {
     private func judge(_ applied: [PlannedListener], version: ConfigurationVersion, by watch: inout Watches) {
         let state: ProxyState = shared.withLock { $0 }
         let (reports, now): ([ListenerStatus], Instant) = (state.status?.listeners ?? [], Clock.monotonic())
+        names.follow(reports)
         let named: [String: ListenerStatus] = Dictionary(reports.map { ($0.name, $0) }) { $1 }
         var faults: [String: ListenerFault] = watch.listeners.judge(applied.map(\.listener), now: now) { listener in
             named[listener.name].map { (listener.fault($0, state.failedBinds), $0.servers.map(\.reading)) }

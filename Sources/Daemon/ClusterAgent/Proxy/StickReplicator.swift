@@ -87,7 +87,7 @@ final class StickReplicator {
             let remedy: String =
                 "to move all of them, run haven lb server maint \(name) SERVER, then set the server ready"
             return .failed(AdminFailure(.refused, text, remedy: remedy))
-        case .source:
+        case .source, .rules:
             let count: Int = tables.clear(name, client.map { StickKey($0) })
             if count == 0, let client {
                 return .failed(AdminFailure(.refused, "\(client) is not in the stick table of \(name)"))

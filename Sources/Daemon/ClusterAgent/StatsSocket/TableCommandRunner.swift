@@ -77,7 +77,8 @@ struct TableCommandRunner {
             let entries: [StickEntryView] = table.entries.filter { client == nil || $0.client == client }
             let lines: [String] = entries.enumerated().compactMap { index, entry in
                 guard let row: Int = listener.servers.firstIndex(where: { $0.name == entry.server }) else { return nil }
-                let key: IPAddress = entry.client ?? listener.binds.first?.address ?? .unspecified
+                let shared: IPAddress? = listener.sticksTogether ? listener.binds.first?.address ?? .unspecified : nil
+                let key: String = (entry.client ?? shared)?.description ?? "(hidden)"
                 let left: Int64 = table.settings.lifetime.map { max(0, entry.usedAt + $0.count - now) } ?? 0
                 return "0x\(String(index + 1, radix: 16)): key=\(key) use=0 exp=\(left) server_id=\(row + 1) "
                     + "server_key=\(listener.servers[row].name)"

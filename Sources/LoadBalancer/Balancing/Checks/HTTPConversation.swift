@@ -27,7 +27,8 @@ struct HTTPConversation {
         var head = "\(check.method) \(check.uri) \(version.rawValue)\r\n"
         if let host: String = check.hostHeader { head += "Host: \(host)\r\n" }
         for header in check.headers ?? [] { head += "\(header.name): \(header.value)\r\n" }
-        if version == .http11 { head += "Connection: close\r\n" }
+        let hasConnection: Bool = (check.headers ?? []).contains { $0.name.lowercased() == "connection" }
+        if version == .http11, !hasConnection { head += "Connection: close\r\n" }
         let body = Array((check.body ?? "").utf8)
         if !body.isEmpty || ["POST", "PUT"].contains(check.method) { head += "Content-Length: \(body.count)\r\n" }
         return Array("\(head)\r\n".utf8) + body

@@ -17,6 +17,9 @@ public struct StickKey: Hashable, Sendable {
         self.low = low
     }
 
+    /// An IPv6 address or a digest, as one number.
+    public init(bits: UInt128) { self.init(high: UInt64(bits >> 64), low: UInt64(truncatingIfNeeded: bits)) }
+
     /// An IPv4 address, as a number.
     public init(v4: UInt32) { self.init(high: 0, low: 0xFFFF_0000_0000 | UInt64(v4)) }
 }
@@ -165,9 +168,9 @@ extension StickKey {
         self.init(high: numbers.high, low: address.family == .v4 ? 0xFFFF_0000_0000 | numbers.low : numbers.low)
     }
 
-    /// The client's address; nil for `everybody`.
+    /// The client's address; nil for `everybody`, and for the digest of another value, which lies in ffff::/16.
     public var address: IPAddress? {
-        if self == .everybody { return nil }
+        if self == .everybody || high >> 48 == 0xFFFF { return nil }
         let bytes = [high, low].flatMap { word in (0..<8).map { UInt8(truncatingIfNeeded: word >> (56 - 8 * $0)) } }
         return IPAddress(bytes: high == 0 && low >> 32 == 0xFFFF ? Array(bytes.suffix(4)) : bytes)
     }

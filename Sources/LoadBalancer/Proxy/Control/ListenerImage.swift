@@ -92,7 +92,7 @@ struct ListenerImage {
         pool.leavesDownServers = pool.redispatches || live.isActiveBackup && pool.eligible > 0
         pool.whyNobody = pool.eligible > 0 ? .noServer : Self.whyNobody(live.servers)
         if pool.method.isByHash { pool.usualPick = .hash }
-        if pool.method == .sourceRing || pool.method == .pathRing {
+        if [.sourceRing, .pathRing, .keyRing].contains(pool.method) {
             addRing(live.servers, shares, isSteady: shares == steady)
         }
     }
@@ -123,6 +123,9 @@ struct ListenerImage {
 
     private static func method(_ configuration: Listener) -> PickMethod {
         let isRing = configuration.hashType == .consistent
+        // Listeners with the same servers must agree on the writer, whichever thread picks it.
+        if configuration.sticksTogether { return .first }
+        if configuration.rules?.balanceHash != nil { return isRing ? .keyRing : .keyMap }
         switch configuration.balance {
         case .roundRobin, .staticRoundRobin: return .sequence
         case .leastConnections: return .leastLoaded
@@ -230,11 +233,12 @@ extension PoolEntry {
         redispatchInterval = Int32(clamping: configuration.redispatchInterval ?? -1)
         if let words = configuration.retryOn { retryOn = RetryCauses(words) }
         sticksTogether = configuration.sticksTogether
+        sticksByRules = configuration.stick?.key == .rules
         connect = configuration.timeouts.connect.count
         server = configuration.timeouts.server.count
         serverFin = configuration.timeouts.serverFin?.count ?? 0
-        let usualTunnel: Milliseconds? = configuration.mode == .http ? ListenerTimeouts.usualTunnel : nil
-        tunnel = (configuration.timeouts.tunnel ?? usualTunnel)?.count
+        let isPerSide: Bool = configuration.mode != .http || configuration.timeouts.isTunnelPerSide == true
+        tunnel = (configuration.timeouts.tunnel ?? (isPerSide ? nil : ListenerTimeouts.usualTunnel))?.count
         queue = (configuration.timeouts.queue ?? configuration.timeouts.connect).count
         turnAround = RetryPolicy.turnAround(connectTimeout: configuration.timeouts.connect).count
     }

@@ -74,6 +74,9 @@ extension Supervisor {
     func receive(_ results: [CheckRunner.Result]) {
         var changed = false
         for result in results {
+            if result.key.kind == .health, let place = places[result.key.server] {
+                logCheck(result.report, of: self[place], in: listeners[place.listener])
+            }
             let change = update(result.key.server) { $0.receive(result) }
             if result.key.kind == .health, result.report.result.isPass { errors.clear(result.key.server) }
             if change { changed = true }

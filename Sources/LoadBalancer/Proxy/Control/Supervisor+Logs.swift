@@ -28,6 +28,14 @@ extension Supervisor {
         logs.write(event.line(in: pool), for: readers)
     }
 
+    /// `server` has not received the report yet.
+    func logCheck(_ report: CheckReport, of server: LiveServer, in pool: LiveListener) {
+        guard pool.planned.listener.accessLog?.logsHealthChecks == true, !isLeaving,
+            let line: ServerEvent.Line = ServerEvent.check(report, of: server, in: pool.planned.listener)
+        else { return }
+        logs.write(line, for: eventReaders()[pool.planned.listener.name] ?? [])
+    }
+
     /// For each pool, the listeners whose logs get its events: itself, and those that route to it.
     func eventReaders() -> [String: [Int32]] {
         var readers: [String: [Int32]] = [:]

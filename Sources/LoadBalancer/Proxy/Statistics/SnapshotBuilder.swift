@@ -3,6 +3,7 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import RuleLanguage
 import Statistics
 
 /// Joins the loops' counters with what the control thread knows of configuration and health.
@@ -83,7 +84,7 @@ struct SnapshotBuilder {
         row[.lastChange] = (now - (live.history.changed ?? live.created)).milliseconds / 1000
         if !servers.isEmpty { row[.downtime] = live.history.downtime(now: now).milliseconds / 1000 }
         row[text: .cookie] = listener.cookie?.name
-        row[text: .algorithm] = listener.balance.rawValue
+        row[text: .algorithm] = listener.rules?.balanceHash == nil ? listener.balance.rawValue : "hash"
         return row
     }
 

@@ -87,6 +87,8 @@ final class CompiledRule: Sendable {
         case edit(Edit)
         case effect(Effect)
         case timeout(StreamTimeout, CompiledExpression)
+        /// `length` is the table's `len`.
+        case stick(StickUse, CompiledExpression, length: Int?)
         case end(Ending)
     }
 

@@ -16,6 +16,9 @@ public final class CompiledRules: Sendable {
     let routing: [CompiledRule]
     let persistence: [CompiledRule]
     let serverChoice: [CompiledRule]
+    let requestSticks: [CompiledRule]
+    let responseSticks: [CompiledRule]
+    let balanceHash: CompiledExpression?
     let response: [CompiledRule]
     let afterResponse: [CompiledRule]
     let serverName: CompiledExpression?
@@ -92,6 +95,10 @@ public final class CompiledRules: Sendable {
         routing = try compiler.compile(parsed.routing)
         persistence = try compiler.compile(parsed.persistence)
         serverChoice = try compiler.compile(parsed.serverChoice)
+        compiler.stickKeyLength = source.stickKeyLength
+        requestSticks = try compiler.compile(parsed.requestSticks)
+        responseSticks = try compiler.compile(parsed.responseSticks)
+        balanceHash = try parsed.balanceHash.map { try compiler.expressions.compile($0) }
         response = try compiler.compile(parsed.response, isHTTP: true)
         afterResponse = try compiler.compile(parsed.afterResponse, isHTTP: true)
         serverName = try parsed.serverName.map { try compiler.expressions.compile($0) }
@@ -112,20 +119,21 @@ public final class CompiledRules: Sendable {
         forwardForHeader = source.forwardForHeader.map(HeaderName.init)
         forwardsForIfNone = source.forwardForIfNone == true
         filtersConnections = !connection.isEmpty || !session.isEmpty
-        filtersResponses = !response.isEmpty || !afterResponse.isEmpty || compression != nil
+        filtersResponses = !response.isEmpty || !afterResponse.isEmpty || compression != nil || !responseSticks.isEmpty
         let refinesForwardFor: Bool = forwardForExcept != nil || forwardForHeader != nil || forwardsForIfNone
         // Response rules may read the request's method and ID, which the engine records.
         filtersRequests =
-            [content, request, redirects, routing, persistence, serverChoice].contains { !$0.isEmpty }
+            [content, request, redirects, routing, persistence, serverChoice, requestSticks].contains { !$0.isEmpty }
             || filtersResponses || tracksConnections || forwarded != nil || monitorURI != nil
-            || uniqueID != nil || refinesForwardFor || site != nil || serverName != nil
+            || uniqueID != nil || refinesForwardFor || site != nil || serverName != nil || balanceHash != nil
     }
 
     /// The line of a rule with the limits that it tests, if it is one of these.
     public func text(of id: RuleID) -> String? {
         let lists: [[CompiledRule]] = [
             connection, session, content, monitor, request, redirects, routing, persistence, serverChoice, response,
-            afterResponse, stats, monitorURI.map { [$0.rule] } ?? [], siteRule.map { [$0.rule] } ?? [],
+            requestSticks, responseSticks, afterResponse, stats, monitorURI.map { [$0.rule] } ?? [],
+            siteRule.map { [$0.rule] } ?? [],
         ]
         guard let rule: CompiledRule = lists.joined().first(where: { $0.id == id }) else { return nil }
         return rule.limits.isEmpty ? rule.text : "\(rule.text) (limit: \(rule.limits.joined(separator: ", ")))"

@@ -72,7 +72,11 @@ struct ExpressionCompiler {
     private func patterns(_ criterion: Criterion, isEncoded: Bool? = nil) throws -> PatternSet {
         let contents: [String] = try criterion.files.map { try content(of: $0) }
         func compile() throws -> PatternSet {
-            let listed: [MatchPattern] = try contents.flatMap { try PatternFile.patterns($0, method: criterion.method) }
+            let listed: [MatchPattern] = try contents.flatMap { content in
+                criterion.readsMaps
+                    ? try MapFile.entries(content, method: criterion.method).map(\.pattern)
+                    : try PatternFile.patterns(content, method: criterion.method)
+            }
             let wanted: [MatchPattern] = (criterion.patterns + listed).filter { pattern in
                 guard let isEncoded, case .text(let text) = pattern else { return true }
                 return PathReading.hasEncodedReserved(Array(text.utf8)) == isEncoded
@@ -85,7 +89,8 @@ struct ExpressionCompiler {
             method: criterion.method,
             ignoresCase: criterion.ignoresCase,
             patterns: criterion.patterns,
-            isEncoded: isEncoded
+            isEncoded: isEncoded,
+            hasMapKeys: criterion.readsMaps
         )
         return try cache.compiled(use, contents: contents, compile)
     }
@@ -97,7 +102,8 @@ struct ExpressionCompiler {
         case .header(let selector), .headerCount(let selector), .headerAddress(let selector),
             .headerInteger(let selector):
             argument = selector.name.utf8.map(\.lowercase)
-        case .urlParameter(let text), .cookie(let text), .text(let text), .usableServers(let text?),
+        case .urlParameter(let text), .cookie(let text), .responseCookie(let text), .text(let text),
+            .usableServers(let text?),
             .counter(_, _, let text?), .variable(_, let text?):
             argument = Array(text.utf8)
         case .isAuthenticated(let name), .groups(let name):

@@ -26,6 +26,8 @@ public final class PatternCache {
         var patterns: [MatchPattern] = []
         /// Only the patterns with an encoded reserved character, or only those without; nil for all.
         var isEncoded: Bool?
+        /// Whether the patterns are the keys of maps, as with `-M`.
+        var hasMapKeys: Bool = false
     }
 
     private struct Entry {

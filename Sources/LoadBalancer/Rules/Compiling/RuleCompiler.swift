@@ -5,6 +5,8 @@ import RuleLanguage
 struct RuleCompiler {
     let owner: String
     var expressions: ExpressionCompiler
+    /// How many bytes of a key count for the stick table; nil for all.
+    var stickKeyLength: Int?
 
     mutating func compile(_ rules: [Rule], isHTTP: Bool = false) throws -> [CompiledRule] {
         let steps: [CompiledRule.Step] = try rules.map { try compile($0.action, isHTTPRule: isHTTP) }
@@ -57,6 +59,7 @@ struct RuleCompiler {
         case .exportMetrics: return .end(.exportMetrics)
         case .ignorePersistence: return .end(.ignorePersistence)
         case .setTimeout(let kind, let time): return .timeout(kind, try expressions.compile(time))
+        case .stick(let use, let key): return .stick(use, try expressions.compile(key), length: stickKeyLength)
         case .useServer(let name): return .end(.useServer(try expressions.compile(name)))
         case .track(let tracker, let key, let table):
             let name: [UInt8] = Array((table ?? "").utf8)

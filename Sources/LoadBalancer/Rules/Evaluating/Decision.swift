@@ -51,6 +51,8 @@ public struct Decision: Sendable {
     public var timeouts: TimeoutOverrides = TimeoutOverrides()
     /// Whether `server-sni` has a value, which is then the engine's `serverName`.
     public var hasServerName: Bool = false
+    /// The hash of the value of `balance-hash`; nil if it has none.
+    public var balanceHash: UInt32?
 }
 
 /// What the engine remembers of a request, for later rules and for those of the response.

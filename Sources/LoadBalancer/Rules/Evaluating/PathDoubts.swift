@@ -22,7 +22,7 @@ struct PathDoubts {
         case .edit(.setPath), .edit(.setQuery), .edit(.replacePath): hasTarget = true
         case .effect(.track), .effect(.count): hasCounters = true
         case .effect(.setSource): hasSource = true
-        case .effect(.set), .effect(.setText), .effect(.unset), .edit(.setStatus), .timeout, .end: return
+        case .effect(.set), .effect(.setText), .effect(.unset), .edit(.setStatus), .timeout, .stick, .end: return
         }
         isEmpty = false
     }

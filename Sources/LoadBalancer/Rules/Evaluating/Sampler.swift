@@ -30,6 +30,7 @@ struct Sampler {
 
     private static let hostHeader: [UInt8] = Array("host".utf8)
     private static let cookieHeader: [UInt8] = Array("cookie".utf8)
+    private static let setCookieHeader: [UInt8] = Array("set-cookie".utf8)
     private static let authorizationHeader: [UInt8] = Array("authorization".utf8)
     private static let basicScheme: [UInt8] = Array("basic ".utf8)
 
@@ -48,6 +49,7 @@ struct Sampler {
         case .headerInteger(let selector) where selector.occurrence == nil:
             return nextValue(expression.argument, selector, &cursor).map(integer)
         case .cookie: return nextCookie(expression.argument, &cursor).map(Sample.text)
+        case .responseCookie: return nextSetCookie(expression.argument, &cursor).map(Sample.text)
         case .urlParameter: return nextParameter(expression.argument, &cursor).map(Sample.text)
         case .groups:
             guard let groups: [String] = user(among: expression.users)?.groups, cursor.index < groups.count else {
@@ -71,10 +73,10 @@ struct Sampler {
             return value(expression.argument, selector).flatMap { HostAddress($0, in: arena) }.map(Sample.address)
         case .headerCount(let selector):
             return message.kind == .none ? nil : .integer(Int64(count(expression.argument, selector)))
-        case .cookie:
-            var last: Text?
-            while let value: Text = nextCookie(expression.argument, &cursor) { last = value }
-            return last.map(Sample.text)
+        case .cookie, .responseCookie:
+            var last: Sample?
+            while let value: Sample = next(expression, &cursor, path: path) { last = value }
+            return last
         case .urlParameter: return nextParameter(expression.argument, &cursor).map(Sample.text)
         case .isAuthenticated: return .boolean(user(among: expression.users) != nil)
         case .groups: return user(among: expression.users).map { .text(arena.append(Array($0.name.utf8))) }
@@ -173,6 +175,19 @@ struct Sampler {
             if name.isEmpty || arena.equals(arena.trimmed(pair.lowerBound..<sign), name) {
                 return arena.trimmed((sign + 1)..<pair.upperBound)
             }
+        }
+        return nil
+    }
+
+    /// Only the first pair of a `Set-Cookie` header is a cookie; the others are its attributes.
+    private func nextSetCookie(_ name: [UInt8], _ cursor: inout SampleCursor) -> Text? {
+        while message.kind == .response, let header: Text = nextHeader(Self.setCookieHeader, &cursor) {
+            var rest: Text? = header
+            guard let pair: Text = arena.nextElement(of: &rest, isCookie: true),
+                let sign: Int = arena.firstIndex(of: "=", in: pair),
+                arena.equals(arena.trimmed(pair.lowerBound..<sign), name)
+            else { continue }
+            return arena.trimmed((sign + 1)..<pair.upperBound)
         }
         return nil
     }

@@ -160,6 +160,15 @@ extension OptionEntry {
     /// Lists the option under a heading in `--help`.
     public func under(_ heading: String) -> OptionEntry { changed { $0.description.heading = heading } }
 
+    /// Accepts further values, for which `apply` returns true after it has set the options that they stand for.
+    public func shorthand(_ apply: @escaping @Sendable (Setting, inout Model) -> Bool) -> OptionEntry {
+        changed { [parse] entry in
+            entry.parse = { setting, bare, model throws(WordProblem) in
+                if !apply(setting, &model) { try parse(setting, bare, &model) }
+            }
+        }
+    }
+
     /// Accepts other names too.
     public func alias(_ names: String...) -> OptionEntry { changed { $0.description.aliases += names } }
 

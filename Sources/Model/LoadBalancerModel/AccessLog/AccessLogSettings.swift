@@ -31,6 +31,8 @@ public struct AccessLogSettings: Hashable, Codable, Sendable {
     public var skipsNormal: Bool?
     /// `log-separate-errors`.
     public var separatesErrors: Bool?
+    /// `log-health-checks`.
+    public var logsHealthChecks: Bool?
 
     /// The program name in syslog headers.
     public static let defaultTag: String = "haven-proxy"

@@ -10,7 +10,10 @@ enum StickTableWords {
         name,
         .text(
             syntax: "'[type TYPE] [len N] [size N] [expire TIME] [nopurge] [store COUNTER[,…]]'",
-            examples: ["size 50000 expire 30m", "type ipv6 size 256k expire 10s store conn_cur,http_err_rate(10s)"],
+            examples: [
+                "size 50000 expire 30m", "len 64 size 1000",
+                "type ipv6 size 256k expire 10s store conn_cur,http_err_rate(10s)",
+            ],
             separator: " "
         ),
         default: "size \(Stickiness.usualSize), no expiry",
@@ -21,16 +24,21 @@ enum StickTableWords {
             counts from the last use.
 
             Without `store` the option requires `stick`. `size` is then at most 256k, `expire` is at least 10s and is
-            refused with `stick='on dst'`, and the table holds IPv4 and IPv6 addresses whatever its `type`.
+            refused with `stick='on dst'`. The table holds keys of any kind. Of a key that is no address, `len` bytes
+            count: by default all, or \(CounterTableSettings.defaultKeyBytes) with `type string` or `binary`.
 
             With `store`, `type` is `ip` (the default, IPv4 only), `ipv6` (both families), `integer`, `string` or
             `binary`. The last two are cut to `len` bytes, by default \(CounterTableSettings.defaultKeyBytes). With
             `nopurge`, a full table keeps its entries, and new clients are not counted.
             """,
-        isSet: { $0.stick?.size != nil || $0.stick?.expire != nil || $0.rules?.counterTable != nil },
+        isSet: {
+            $0.stick?.size != nil || $0.stick?.expire != nil || $0.rules?.counterTable != nil
+                || $0.rules?.stickKeyBytes != nil
+        },
         parse: { setting, bare, listener throws(WordProblem) in try set(setting.value, of: &listener, bare) },
         render: text
     )
+    .level(7, for: "`len` without `store`") { $0.rules?.stickKeyBytes != nil }
     .level(4, for: "`store`") { $0.rules?.counterTable != nil }
 
     private static func set(_ text: String, of listener: inout Listener, _ bare: BareTime) throws(WordProblem) {
@@ -41,8 +49,19 @@ enum StickTableWords {
         let limits: ClosedRange<Int> =
             given["store"] == nil ? ConfigurationLimits.stickTableSize : RuleLimits.counterTableSize
         let size: Int? = try given["size"].map { value throws(WordProblem) in try self.size(value, in: limits) }
+        guard let type: CounterTableSettings.KeyType = .init(rawValue: given["type"] ?? "ip") else {
+            let remedy: String = "use ip, ipv6, integer, string or binary"
+            throw WordProblem(name, "type of the stick table cannot be \"\(given["type"] ?? "")\"", remedy: remedy)
+        }
+        let length: Int? = try given["len"].map { value throws(WordProblem) in
+            try Values.integer(name, value, RuleLimits.counterKeyBytes)
+        }
         guard let store: String = given["store"] else {
-            try checkPersistenceOnly(given)
+            guard given["nopurge"] == nil else {
+                throw WordProblem(name, "stick-table keyword \"nopurge\" requires store", remedy: "remove it")
+            }
+            let isCut: Bool = type == .string || type == .binary
+            listener.changeRules { $0.stickKeyBytes = length ?? (isCut ? CounterTableSettings.defaultKeyBytes : nil) }
             listener.stick = Stickiness(listener.stick?.key ?? .source, size: size, expire: expire)
             return
         }
@@ -50,17 +69,9 @@ enum StickTableWords {
             size: size ?? Stickiness.usualSize,
             columns: try columns(store, bare)
         )
-        guard let type: CounterTableSettings.KeyType = .init(rawValue: given["type"] ?? "ip") else {
-            let remedy: String = "use ip, ipv6, integer, string or binary"
-            throw WordProblem(name, "type of the stick table cannot be \"\(given["type"] ?? "")\"", remedy: remedy)
-        }
-        (table.type, table.expire) = (type, expire)
-        table.keyBytes = try given["len"].map { value throws(WordProblem) in
-            try Values.integer(name, value, RuleLimits.counterKeyBytes)
-        }
+        (table.type, table.expire, table.keyBytes) = (type, expire, length)
         table.keepsEntries = given["nopurge"] == nil ? nil : true
-        listener.rules = listener.rules ?? ListenerRules()
-        listener.rules?.counterTable = table
+        listener.changeRules { ($0.counterTable, $0.stickKeyBytes) = (table, nil) }
         listener.alignStickiness()
     }
 
@@ -85,16 +96,6 @@ enum StickTableWords {
             given[word] = given[word].map { "\($0),\(value)" } ?? value
         }
         return given
-    }
-
-    private static func checkPersistenceOnly(_ given: [String: String]) throws(WordProblem) {
-        if let type: String = given["type"], type != "ip", type != "ipv6" {
-            let remedy: String = "remove type, or use ip, which holds IPv6 as well"
-            throw WordProblem(name, "type of the stick table cannot be \"\(type)\"", remedy: remedy)
-        }
-        for word in ["len", "nopurge"] where given[word] != nil {
-            throw WordProblem(name, "stick-table keyword \"\(word)\" requires store", remedy: "remove it")
-        }
     }
 
     private static func columns(_ text: String, _ bare: BareTime) throws(WordProblem) -> [CounterTableSettings.Column] {
@@ -141,8 +142,11 @@ enum StickTableWords {
     /// The text that `set` reads back.
     private static func text(_ listener: Listener) -> String {
         guard let table: CounterTableSettings = listener.rules?.counterTable else {
-            return [listener.stick?.size.map { "size \($0)" }, listener.stick?.expire.map { "expire \($0)" }]
-                .compactMap(\.self).joined(separator: " ")
+            let words: [String?] = [
+                listener.rules?.stickKeyBytes.map { "len \($0)" }, listener.stick?.size.map { "size \($0)" },
+                listener.stick?.expire.map { "expire \($0)" },
+            ]
+            return words.compactMap(\.self).joined(separator: " ")
         }
         let columns: [String] = table.columns.map { $0.counter.name + ($0.period.map { "(\($0))" } ?? "") }
         let words: [String?] = [

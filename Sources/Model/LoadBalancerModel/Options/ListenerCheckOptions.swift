@@ -68,7 +68,7 @@ enum ListenerCheckOptions {
                 Separate them with `;` or line breaks; a cluster file also takes a list.
 
                 - `send [meth METHOD] [uri URI] [ver VERSION] [hdr NAME VALUE]… [body TEXT]`: the request, with up to
-                  \(ConfigurationLimits.checkHeaders) headers.
+                  \(ConfigurationLimits.checkHeaders) headers. A `Connection` header replaces `Connection: close`, and needs protocol level 7.
                 - `expect [!] status CODES`, `rstatus REGEX`, `string TEXT` or `rstring REGEX`: up to
                   \(ConfigurationLimits.checkRules) conditions, all of which must hold. The first 16 KiB of the response
                   are examined.

@@ -11,12 +11,24 @@ extension Listener {
             if level < 4, AbstractSocket.matches(server.path ?? "") { level = 4 }
             level = Server.options.level(of: server, atLeast: level)
         }
+        if level < 7, hasLevel7Syntax { return 7 }
         if level < 6, setsSource { return 6 }
         if level < 5, hasLevel5Syntax { return 5 }
         return level < 4 && (hasPerNodeTLSPath || hasLevel4Rules) ? 4 : level
     }
 
-    private var setsSource: Bool {
+    private var hasLevel7Syntax: Bool {
+        if isPool, accessLog != nil { return true }
+        if httpCheck?.headers?.contains(where: { $0.name.lowercased() == "connection" }) == true { return true }
+        guard let rules else { return false }
+        let mayHave: Bool = RuleList.allCases.contains {
+            rules[$0].contains { $0.contains("-M") || $0.contains("cook(") }
+        }
+        return mayHave && parsedRules?.references.needsLevel7 == true
+    }
+
+    /// Whether a rule may replace a client's address.
+    public var setsSource: Bool {
         (self[.httpRequest] + self[.tcpRequest]).contains { $0.contains("set-src") }
             && parsedRules?.references.needsLevel6 == true
     }

@@ -5,7 +5,9 @@ import RuleLanguage
 enum ListenerLogOptions {
     static let entries: [OptionEntry<Listener>] =
         part.entries([targets] + formats + filters) + part.entries(http).map { $0.requiring(.httpMode) }
+    /// Those about requests, which a pool cannot have; it logs only the events of its servers.
     static let names: [String] = entries.map(\.description.name)
+        .filter { !["log", "log-tag", "log-health-checks"].contains($0) }
 
     private static let part: OptionPart<Listener, AccessLogSettings> = OptionPart(
         \Listener.accessLog,
@@ -87,6 +89,17 @@ enum ListenerLogOptions {
             "log-separate-errors",
             \.separatesErrors,
             help: "Log the lines that `dontlog-normal` would keep at the level `err` instead of `info`."
+        ),
+        .optional(
+            "log-health-checks",
+            \.logsHealthChecks,
+            .boolean,
+            default: .omitted(false),
+            level: 7,
+            help: """
+                Also log health checks whose result differs from the last one, or counts towards `rise` or `fall`.
+                The lines go to the syslog targets that get the changes of the servers' states.
+                """
         ),
     ]
 

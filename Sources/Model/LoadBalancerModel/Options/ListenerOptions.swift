@@ -1,5 +1,6 @@
 public import ConfigurationSchema
 import Primitives
+import RuleLanguage
 
 extension Listener {
     /// The options of a listener: HAProxy's keywords, with `-` in place of a space.
@@ -105,16 +106,24 @@ enum ListenerOptions {
                 - `first`: the first usable server in the order of the configuration.
                 - `random`, `random(2)`: of two servers drawn by weight, the one with fewer connections.
 
-                `url_param`, `hdr()`, `hash`, `rdp-cookie` and other counts for `random` are not supported.
+                `hdr(NAME)`, `url_param NAME` and `hash EXPRESSION` set `balance-hash`. `rdp-cookie` and other counts
+                for `random` are not supported.
                 """
-        ),
+        )
+        .shorthand { setting, listener in
+            guard let key: String = ListenerRules.balanceHash(setting.value) else { return false }
+            listener.balance = .roundRobin
+            listener.changeRules { $0.balanceHash = key }
+            return true
+        },
+        ListenerRuleOptions.balanceHash,
         .plain(
             "hash-type",
             \.hashType,
             .choice(),
             default: .mapBased,
             help: """
-                How `balance=source` and `balance=uri` map a hash to a server.
+                How `balance=source`, `balance=uri` and `balance-hash` map a hash to a server.
                 `map-based` spreads clients evenly, but a change of the servers moves most of them. `consistent` moves
                 only the clients of the server that left or joined. A hashed client is redispatched like one with a
                 cookie. The shares match HAProxy's, but the server of a given client does not. Hash functions and
@@ -216,7 +225,11 @@ enum ListenerOptions {
         ),
         .custom(
             "stick",
-            .text(syntax: "'on src|dst'", examples: ["on src", "on dst"], separator: " "),
+            .text(
+                syntax: "'on|match|store-request|store-response EXPRESSION [CONDITION][; …]'",
+                examples: ["on src", "on dst", "match req.cook(ID); store-response res.cook(ID)"],
+                separator: " "
+            ),
             default: "none",
             level: 2,
             help: """
@@ -230,11 +243,15 @@ enum ListenerOptions {
                   `cookie`. Every server needs an IP address and `check`, `agent-check` or `track`. Clients are not
                   redispatched while the server is up, and its connections are closed when it goes down or into
                   maintenance.
+                - Up to \(RuleLimits.stickRules) rules with any [expression](rules.md), separated by `;`. The first `match` with
+                  an entry decides. The first `store-request` and the first `store-response` with a value store the
+                  server; `on` is `match` and `store-request`. These need protocol level 7.
                 """,
             isSet: { $0.stick != nil },
-            parse: { setting, _, listener throws(WordProblem) in try StickWords.setKey(setting.value, of: &listener) },
-            render: { $0.stick.map { "on \($0.key.rawValue)" } }
+            parse: { setting, _, listener throws(WordProblem) in try StickWords.set(setting, of: &listener) },
+            render: StickWords.text
         )
+        .level(7, for: "rules") { $0.stick?.key == .rules }
         .level(4, for: "`on dst` with a wildcard bind") { $0.sticksTogether && $0.hasWildcardBind },
         StickTableWords.option,
         .custom(

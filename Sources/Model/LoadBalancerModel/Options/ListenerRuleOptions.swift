@@ -1,6 +1,6 @@
 import ConfigurationSchema
 import Primitives
-import RuleLanguage
+public import RuleLanguage
 
 /// The listener options for rules, routing and server defaults.
 ///
@@ -10,6 +10,20 @@ enum ListenerRuleOptions {
         part.entries(rules + routing + responses)
         + part.entries(ListenerServiceOptions.entries + forwarding).map { $0.requiring(.httpMode) }
         + [forwardedProto, defaultServer]
+
+    static let balanceHash: OptionEntry<Listener> = part.entries([
+        text(
+            "balance-hash",
+            \.balanceHash,
+            syntax: "EXPRESSION",
+            example: "req.hdr(X-Tenant,1)",
+            level: 7,
+            help: """
+                Choose the server by the hash of an expression's value.
+                Clients without a value get each server in turn, so `balance` must be `roundrobin`.
+                """
+        )
+    ])[0]
 
     private static let part: OptionPart<Listener, ListenerRules> = OptionPart(
         \Listener.rules,
@@ -323,5 +337,15 @@ enum ListenerRuleOptions {
             validate: OptionType<String>.textViolation
         )
         return .optional(name, field, type, default: .text("none"), level: level, help: help).unset(by: "")
+    }
+}
+
+extension ListenerRules {
+    /// The expression that a value of HAProxy's `balance` hashes; nil for the other algorithms.
+    public static func balanceHash(_ algorithm: String) -> String? {
+        let words: [Substring] = algorithm.split(separator: " ", maxSplits: 1)
+        if words.count == 2, words[0] == "url_param" { return "url_param(\(words[1]))" }
+        if words.count == 2, words[0] == "hash" { return String(words[1]) }
+        return algorithm.hasPrefix("hdr(") && algorithm.hasSuffix(")") ? "req.\(algorithm.dropLast()),1)" : nil
     }
 }

@@ -37,6 +37,7 @@ enum ListenerTimingOptions {
             default: 60_000,
             help: """
                 The longest inactivity of a client.
+                In TCP mode it [ends only the direction](proxy.md#how-connections-end) towards the server.
                 A client that stalls in a request body gets 408; one that does not read its response is reset. `0`
                 means 49 days.
                 """
@@ -48,6 +49,7 @@ enum ListenerTimingOptions {
             default: 60_000,
             help: """
                 The longest inactivity of a server.
+                In TCP mode it ends only the direction towards the client.
                 The client gets 504 before the response has begun, and a reset after that. `0` means 49 days.
                 """
         ),
@@ -83,6 +85,15 @@ enum ListenerTimingOptions {
                 49 days.
                 """
         ),
+        .optional(
+            "tunnel-side-timeouts",
+            \.timeouts.isTunnelPerSide,
+            .boolean,
+            default: .omitted(false),
+            level: 7,
+            help: "Without `timeout-tunnel`, apply `timeout-client` and `timeout-server` to tunnels, as in TCP mode."
+        )
+        .requiring(.httpMode),
         .optional(
             "timeout-client-fin",
             \.timeouts.clientFin,

@@ -75,6 +75,29 @@ enum ServerOptions {
         )
         .requiring(OptionCondition("a host name as the address") { $0.host != nil }),
         .optional(
+            "resolve-interval",
+            \.resolveInterval,
+            .duration(100...Milliseconds.longest),
+            default: .value(Server.usualResolveInterval),
+            level: 7,
+            help: """
+                How often the server's host name is resolved, like HAProxy's `timeout resolve`.
+                While the server is down or refuses connections, it is also resolved every second.
+                """
+        )
+        .requiring(OptionCondition("a host name as the address") { $0.host != nil }),
+        .optional(
+            "shared-address",
+            \.sharesAddress,
+            .flag,
+            default: .omitted(false),
+            level: 7,
+            help: """
+                Allow the server to have the address and port of another one.
+                That is otherwise refused, because it is usually a typing error.
+                """
+        ),
+        .optional(
             "port-offset",
             \.portOffset,
             .integer(-65_534...65_534),

@@ -16,7 +16,7 @@ extension Findings {
                 add(at, "the value of header \"\(header.name)\" may contain only visible ASCII and blanks")
             }
             checkText(header.value, "the value of header \"\(header.name)\"", at)
-            if ["content-length", "transfer-encoding", "connection"].contains(header.name.lowercased()) {
+            if ["content-length", "transfer-encoding"].contains(header.name.lowercased()) {
                 add(at, "header \"\(header.name)\" is set by the check itself", remedy: "remove it")
             }
         }

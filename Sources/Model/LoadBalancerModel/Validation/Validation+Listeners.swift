@@ -72,8 +72,11 @@ extension Findings {
             own.label = "\(place.label), server \"\(server.name)\""
             checkName(server.name, own.at("name"))
             checkUnique(server.name, &names, own.at("name"))
-            if let other = places.updateValue(server.name, forKey: "\(server.placeText) \(server.addressSlot ?? 0)") {
-                add(own.at("address"), "\(server.placeText) is also used by server \"\(other)\"")
+            if server.sharesAddress != true,
+                let other = places.updateValue(server.name, forKey: "\(server.placeText) \(server.addressSlot ?? 0)")
+            {
+                let text: String = "\(server.placeText) is also used by server \"\(other)\""
+                add(own.at("address"), text, remedy: "add shared-address if that is intended")
             }
             if let path = server.path {
                 checkLocal(server, path, of: listener, own)

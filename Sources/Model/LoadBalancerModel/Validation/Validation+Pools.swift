@@ -9,6 +9,10 @@ extension Findings {
             let problem: WordProblem = Listener.refusalOnPool(setting.name)
             add(place.at(setting.name), problem.text, remedy: problem.remedy)
         }
+        if pool.logTargets.contains(where: { !$0.destination.isSyslog }) {
+            let text: String = "a pool logs only the events of its servers, which go to syslog"
+            add(place.at("log"), text, remedy: "use a syslog target, or set log on the listeners that route to it")
+        }
         for (index, line) in pool[.tcpRequest].enumerated() {
             guard let phase: Substring = line.split(whereSeparator: \.isWhitespace).first,
                 phase == "connection" || phase == "session"

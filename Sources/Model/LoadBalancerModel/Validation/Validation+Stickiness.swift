@@ -8,6 +8,19 @@ extension Findings {
         if let counters: CounterTableSettings = listener.rules?.counterTable {
             check(counters, place.at("stick-table"))
         }
+        if listener.rules?.balanceHash != nil, listener.balance != .roundRobin {
+            add(place.at("balance-hash"), "balance-hash requires balance=roundrobin", remedy: "remove one of them")
+        }
+        if (listener.stick?.key == .rules) != (listener.rules?.stickRules != nil) {
+            add(place.at("stick"), "the stick rules do not fit the stick table", remedy: "set stick again")
+        }
+        if let length: Int = listener.rules?.stickKeyBytes {
+            checkRange(length, RuleLimits.counterKeyBytes, "len", place.at("stick-table"))
+            if listener.stick?.key != .rules {
+                let text: String = "a stick table of addresses has no len, and no type other than ip"
+                add(place.at("stick-table"), text, remedy: "remove them, or store counters")
+            }
+        }
         guard let stick = listener.stick else { return }
         let table = place.at("stick-table")
         if let size = stick.size { checkRange(size, ConfigurationLimits.stickTableSize, "size", table) }

@@ -72,11 +72,17 @@ struct CriterionSyntax {
                     throw RuleError("the value of \(flag) is missing", remedy: "write -f PATH or -m METHOD")
                 }
                 if flag == "-f" { current.files.append(value) } else { try setMethod(value) }
-            case "-M", "-u": throw .unsupported("the flag \(flag)")
+            case "-M":
+                if !current.readsMaps, !current.files.isEmpty {
+                    criteria.append(current)
+                    current.files = []
+                }
+                current.readsMaps = true
+            case "-u": throw .unsupported("the flag \(flag)")
             default:
                 throw RuleError(
                     "unknown flag \(flag.quotedExcerpt)",
-                    remedy: "use -i, -m, -f or -n, or put -- before a pattern that starts with a hyphen"
+                    remedy: "use -i, -m, -f, -M or -n, or put -- before a pattern that starts with a hyphen"
                 )
             }
         }

@@ -22,7 +22,7 @@ extension Fetch {
 
     private static let names: [String] =
         Array(plain.keys) + headerNames + stateNames + [
-            "srv_is_up",
+            "srv_is_up", "res.cook", "scook",
             "url_param", "urlp", "req.cook", "cook", "nbsrv", "http_auth", "http_auth_group", "str", "int", "bool",
         ]
 
@@ -55,6 +55,7 @@ extension Fetch {
             if call.arguments.count == 2 { throw .unsupported("\(call.name) with a delimiter") }
             return .urlParameter(try name(in: call, count: 1...1, "NAME"))
         case "req.cook", "cook": return .cookie(try name(in: call, count: 1...1, "NAME"))
+        case "res.cook", "scook": return .responseCookie(try name(in: call, count: 1...1, "NAME"))
         case "nbsrv":
             try call.expect(0...1, "POOL")
             return .usableServers(pool: call.argument(0))

@@ -9,6 +9,8 @@ enum Phase: String {
     case routing = "use_backend"
     case persistence = "ignore-persist"
     case serverChoice = "use-server"
+    case stick
+    case balanceHash = "balance-hash"
     case uniqueID = "unique-id-format"
     case response = "http-response"
 }
@@ -31,7 +33,7 @@ enum FetchSource: Hashable {
         case .version, .url, .path, .pathAndQuery, .query, .base, .urlParameter, .cookie, .isAuthenticated, .groups,
             .headerBlock, .baseAndSource:
             self = .request
-        case .status, .chosenServerName: self = .response
+        case .status, .chosenServerName, .responseCookie: self = .response
         case .header(let header), .headerCount(let header), .headerAddress(let header), .headerInteger(let header):
             switch header.message {
             case .request: self = .request

@@ -29,7 +29,7 @@ private struct RuleParser {
     }
 
     private enum List: String {
-        case acl, redirect, errorfile, compression
+        case acl, redirect, errorfile, compression, stick
         case ignorePersist = "ignore-persist"
         case useServer = "use-server"
         case tcpRequest = "tcp-request"
@@ -40,7 +40,7 @@ private struct RuleParser {
         case httpResponse = "http-response"
         case httpAfterResponse = "http-after-response"
 
-        var needsHTTP: Bool { ![.acl, .tcpRequest, .useBackend, .useServer, .ignorePersist].contains(self) }
+        var needsHTTP: Bool { ![.acl, .tcpRequest, .useBackend, .useServer, .ignorePersist, .stick].contains(self) }
     }
 
     private enum Setting: String {
@@ -51,6 +51,7 @@ private struct RuleParser {
         case forwardForExcept = "forwardfor-except"
         case forwardForHeader = "forwardfor-header"
         case serverSNI = "server-sni"
+        case balanceHash = "balance-hash"
     }
 
     mutating func readRules(_ text: ListenerRules) {
@@ -64,6 +65,7 @@ private struct RuleParser {
         read(.useBackend, text.useBackend)
         read(.ignorePersist, text.ignorePersist)
         read(.useServer, text.useServer)
+        read(.stick, text.stickRules, limit: RuleLimits.stickRules)
         read(.compression, text.compression)
         read(.httpResponse, text.httpResponse)
         read(.httpAfterResponse, text.httpAfterResponse)
@@ -75,11 +77,12 @@ private struct RuleParser {
             (.monitorURI, text.monitorURI), (.uniqueIDFormat, text.uniqueIDFormat),
             (.uniqueIDHeader, text.uniqueIDHeader), (.forwardForExcept, text.forwardForExcept),
             (.forwardForHeader, text.forwardForHeader), (.forwarded, text.forwarded), (.serverSNI, text.serverSNI),
+            (.balanceHash, text.balanceHash),
         ]
         for case (let setting, let value?) in settings {
             actions.collector.location = RuleLocation(option: setting.rawValue)
             do throws(RuleError) {
-                if setting != .serverSNI { try requireHTTP() }
+                if setting != .serverSNI, setting != .balanceHash { try requireHTTP() }
                 try Words.checkLength(value)
                 try parse(setting, value)
             } catch { problems.append(actions.collector.location.problem(error)) }
@@ -100,10 +103,10 @@ private struct RuleParser {
         } catch { problems.append(actions.collector.location.problem(error)) }
     }
 
-    private mutating func read(_ list: List, _ lines: [String]?) {
+    private mutating func read(_ list: List, _ lines: [String]?, limit: Int = RuleLimits.linesPerList) {
         guard let lines else { return }
-        guard lines.count <= RuleLimits.linesPerList else {
-            let error: RuleError = .tooMany("lines", limit: RuleLimits.linesPerList, remedy: "use a map or a file")
+        guard lines.count <= limit else {
+            let error: RuleError = .tooMany("lines", limit: limit, remedy: "use a map or a file")
             problems.append(RuleLocation(option: list.rawValue).problem(error))
             return
         }
@@ -147,6 +150,7 @@ private struct RuleParser {
         case .useBackend: rules.routing.append(try rule(.routing, &words))
         case .ignorePersist: rules.persistence.append(try rule(.persistence, &words))
         case .useServer: rules.serverChoice.append(try rule(.serverChoice, &words))
+        case .stick: try parseStick(&words)
         case .compression:
             var compression: Compression = rules.compression ?? Compression()
             try compression.read(&words)
@@ -181,6 +185,26 @@ private struct RuleParser {
         return Rule(action, condition: condition, text: "\(keyword) \(words.line)")
     }
 
+    private mutating func parseStick(_ words: inout Words) throws(RuleError) {
+        let usage: String = "on|match|store-request|store-response EXPRESSION [CONDITION]"
+        let word: String = try words.require("the action", usage: usage)
+        guard let use: StickUse = StickUse(rawValue: word) else {
+            throw .unknown("action", word, among: StickUse.allCases.map(\.rawValue))
+        }
+        if use == .storeResponse, !actions.isHTTP {
+            throw RuleError("store-response is not available in TCP mode", remedy: "set mode to http")
+        }
+        actions.phase = use == .storeResponse ? .response : .stick
+        let key: Expression = try actions.expression(try words.require("the expression", usage: usage))
+        if words.first == "table" { throw .unsupported("a stick rule with another pool's table") }
+        if key.fetch == .destination {
+            throw RuleError("dst is the single writer's key", remedy: "use 'on dst' alone, without a condition")
+        }
+        let condition: Condition? = try acls.condition(&words, in: actions.phase, collector: &actions.collector)
+        let rule: Rule = Rule(.stick(use, key), condition: condition, text: "stick \(words.line)")
+        if use == .storeResponse { rules.responseSticks.append(rule) } else { rules.requestSticks.append(rule) }
+    }
+
     private mutating func parseErrorFile(_ words: inout Words) throws(RuleError) {
         let status: Int = try words.status(of: "errorfile", in: 200...599)
         try ActionParser.checkErrorStatus(status)
@@ -201,6 +225,9 @@ private struct RuleParser {
         case .serverSNI:
             actions.phase = .serverChoice
             rules.serverName = try actions.expression(value)
+        case .balanceHash:
+            actions.phase = .balanceHash
+            rules.balanceHash = try actions.expression(value)
         case .monitorURI: try HTTPText.checkTarget(value, of: "the URI")
         case .uniqueIDHeader, .forwardForHeader: try HTTPText.checkWritableName(value)
         case .forwardForExcept: rules.forwardForExcept = try MatchPattern(value, method: .address)

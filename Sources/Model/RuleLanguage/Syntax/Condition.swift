@@ -36,6 +36,8 @@ public struct Criterion: Hashable, Sendable {
     public var patterns: [MatchPattern]
     /// `-f`: paths of files with further patterns.
     public var files: [String]
+    /// `-M`: the files are maps, whose keys are the patterns.
+    public var readsMaps: Bool = false
 
     /// Describes a test.
     public init(

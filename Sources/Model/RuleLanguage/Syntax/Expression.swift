@@ -28,6 +28,8 @@ public enum Fetch: Hashable, Sendable {
     case headerInteger(HeaderSelector)
     /// `req.cook(NAME)`.
     case cookie(String)
+    /// `res.cook(NAME)`.
+    case responseCookie(String)
     /// `status`.
     case status
     /// `nbsrv(POOL)`; nil for the listener or pool that has the rule.

@@ -48,6 +48,17 @@ public enum Action: Hashable, Sendable {
     case setSource(Expression)
     /// `set-timeout`, in milliseconds.
     case setTimeout(StreamTimeout, Expression)
+    /// `stick`.
+    case stick(StickUse, Expression)
+}
+
+/// What a `stick` rule does with its key.
+public enum StickUse: String, CaseIterable, Hashable, Sendable {
+    /// Both `match` and `storeRequest`.
+    case on
+    case match
+    case storeRequest = "store-request"
+    case storeResponse = "store-response"
 }
 
 /// A timeout that a rule can set for one request.
@@ -180,6 +191,12 @@ public struct ParsedRules: Hashable, Sendable {
     public var persistence: [Rule] = []
     /// `use-server`.
     public var serverChoice: [Rule] = []
+    /// `stick on`, `match` and `store-request`.
+    public var requestSticks: [Rule] = []
+    /// `stick store-response`.
+    public var responseSticks: [Rule] = []
+    /// `balance-hash`.
+    public var balanceHash: Expression?
     /// `forwarded`.
     public var forwarded: ForwardedParameters?
     /// `compression`.

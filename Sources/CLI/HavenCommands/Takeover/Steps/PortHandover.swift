@@ -148,8 +148,10 @@ struct PortHandover {
         for listener in configuration.listeners {
             guard let backend: String = journal.sections[listener.name] else { continue }
             let hasTable: Bool = listener.stick != nil && states.values.contains { $0.sticks[backend] != nil }
-            let entries: [StickEntryView] =
+            var entries: [StickEntryView] =
                 hasTable ? try session.query(.stickTable(listener: listener.name, last: StickCommand.most)).entries : []
+            // Of other keys than addresses, Haven has only digests.
+            if !listener.sticksTogether { entries.removeAll { $0.client == nil } }
             let destinations: [IPAddress] = finder.destinations(of: listener)
             for (node, state) in states {
                 commands[node, default: []] +=

@@ -29,11 +29,11 @@ struct ServerEvent {
             case (.maint, .up): (.notice, "is UP/READY (leaving forced maintenance).")
             case (.maint, .drain): (.notice, "is UP/DRAIN (leaving forced maintenance).")
             case (.maint, .down): (.notice, "is DOWN/READY (leaving forced maintenance).")
-            case (_, .down): (.alert, "is DOWN\(cause(passes: false)). \(left)")
+            case (_, .down): (.alert, "is DOWN\(cause(passes: false, in: pool)). \(left)")
             case (.up, .drain), (.stopping, .drain): (.notice, "enters drain state. \(left)")
             case (.drain, .up): (.notice, "is UP (leaving forced drain).")
-            case (_, .stopping): (.notice, "is stopping\(cause(passes: true)). \(left)")
-            case (_, .up), (_, .drain): (.notice, "is UP\(cause(passes: true)). \(online)")
+            case (_, .stopping): (.notice, "is stopping\(cause(passes: true, in: pool)). \(left)")
+            case (_, .up), (_, .drain): (.notice, "is UP\(cause(passes: true, in: pool)). \(online)")
             }
         let name: String = "\(pool.planned.listener.name)/\(server.configuration.name)"
         return (level, "\(server.configuration.isBackup ? "Backup " : "")Server \(name) \(text)")
@@ -43,11 +43,30 @@ struct ServerEvent {
         (.emerg, "\(pool.isPool ? "backend" : "proxy") \(pool.name) has no server available!")
     }
 
-    private func cause(passes: Bool) -> String {
+    /// The line of `log-health-checks` for a report that the server has not received yet; nil if nothing changes.
+    static func check(_ report: CheckReport, of server: LiveServer, in pool: Listener) -> Line? {
+        var health: HealthMachine = server.health
+        _ = health.receive(passed: report.result.isPass)
+        guard health != server.health || report.result != server.lastCheck?.result else { return nil }
+        let name: String =
+            "\(server.configuration.isBackup ? "backup " : "")server \(pool.name)/\(server.configuration.name)"
+        let result: String =
+            report.result == .conditionallyPassed
+            ? "conditionally succeeded" : report.result.isPass ? "succeeded" : "failed"
+        let status: String = "\(health.progress.count)/\(health.progress.limit) \(health.isUp ? "UP" : "DOWN")"
+        return (.notice, "Health check for \(name) \(result)\(details(report)), status: \(status).")
+    }
+
+    private func cause(passes: Bool, in pool: LiveListener) -> String {
         if let track: TrackedServer = server.configuration.track { return " via \(track.listener)/\(track.server)" }
         if server.node.isGone { return ", reason: node lost" }
         if !server.agent.isUp { return ", reason: agent check" }
         guard let check: CheckReport = server.lastCheck, check.result.isPass == passes else { return "" }
+        // The check has a line of its own then.
+        return pool.planned.listener.accessLog?.logsHealthChecks == true ? "" : Self.details(check)
+    }
+
+    private static func details(_ check: CheckReport) -> String {
         // A server chooses its reason phrase, which must neither end the quotes nor the line.
         let info: String? = check.info.map { String($0.map { $0 == "\"" || $0.asciiValue ?? 0 < 0x20 ? "." : $0 }) }
         return ", reason: \(check.result.summary)" + (check.httpStatus.map { ", code: \($0)" } ?? "")

@@ -81,6 +81,14 @@ extension Loop {
     private func steer(_ stream: StreamPointer, by decision: Decision) {
         stream.pointee.timeouts = decision.timeouts
         if decision.hasServerName { rules.keepServerName() }
+        if !rules.engine.pointee.stickKeys.isEmpty {
+            rules.keepStickKeys()
+            stream.set(.unproven)
+        }
+        if let hash: UInt32 = decision.balanceHash {
+            stream.pointee.pathHash = hash
+            stream.set(.hashed)
+        }
         if decision.ignoresPersistence { stream.set([.steered, .ignoresPersistence]) }
         guard decision.server >= 0 else { return }
         stream.set(.steered)
@@ -110,6 +118,9 @@ extension Loop {
             now: now
         )
         stream.pointee.timeouts.merge(decision.timeouts)
+        if let key: UInt128 = rules.engine.pointee.stickKeys.stored {
+            RuleStickEntries(stream, routes, now: now)?.store(key)
+        }
         guard decision.outcome != .pass else {
             guard let algorithm: CompressionAlgorithm = decision.compression,
                 !transport.startCompressing(&stream.pointee.responseBody, algorithm, isChunked: wasChunked)

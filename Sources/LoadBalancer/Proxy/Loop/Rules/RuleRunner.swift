@@ -44,6 +44,11 @@ struct RuleRunner {
         state.serverName.append(0)
     }
 
+    /// Stores the keys of the `stick` rules with the stream that was filtered last.
+    func keepStickKeys() {
+        facts.takeUnretainedValue().state(ofConnection: false)?.stickKeys.replace(with: engine.pointee.stickKeys)
+    }
+
     /// Releases the entries and variables of a stream or connection.
     func release(_ field: inout Unmanaged<RuleState>?, now: Int64) {
         guard let state: RuleState = field.take()?.takeRetainedValue() else { return }

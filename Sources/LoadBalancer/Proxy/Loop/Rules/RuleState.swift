@@ -23,6 +23,8 @@ final class RuleState {
     var serverName: [CChar] = []
     /// For a stream: the client's address before `set-src`.
     var connectionSource: ClientAddress?
+    /// For a stream: what the `stick` rules have computed from the request.
+    var stickKeys: StickKeys = StickKeys()
 
     /// Releases the entries, and makes it ready for reuse.
     func reset(now: Int64) {
@@ -32,6 +34,7 @@ final class RuleState {
         }
         variables.removeAll()
         if !serverName.isEmpty { serverName.removeAll(keepingCapacity: true) }
+        stickKeys.removeAll()
         countedRequests = 0
     }
 }

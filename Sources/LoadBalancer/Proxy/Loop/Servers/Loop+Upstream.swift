@@ -120,6 +120,7 @@ extension Loop {
         guard stream.has(.unproven) else { return }
         stream.clear(.unproven)
         StickEntry(stream, routes, now: now)?.prove()
+        RuleStickEntries(stream, routes, now: now)?.storeRequestKey()
     }
 
     /// The request head has been written to the server connection.

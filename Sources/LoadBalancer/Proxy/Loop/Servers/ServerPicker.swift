@@ -71,6 +71,12 @@ struct ServerPicker {
         now: Int64
     ) -> Bool {
         guard let entry = StickEntry(stream, routes, now: now) else {
+            if stream.pointee.ruleState != nil,
+                RuleStickEntries(stream, routes, now: now)?.follow(avoiding: avoided) == true
+            {
+                log.notePick(stream, .stick)
+                return true
+            }
             return balance(stream, avoiding: avoided, reason, routes, now)
         }
         return pick(for: stream, by: entry, avoiding: avoided, reason, routes, now)
@@ -147,7 +153,9 @@ struct ServerPicker {
             row = Self.unsuspectedRow(pool, after: row, avoiding: avoided, routes, now) ?? row
         }
         // A stream that a hash or a stick table binds to a server waits for that server.
-        if pool.pointee.isLimited, !pool.pointee.method.isByHash, pool.pointee.stick == nil {
+        if pool.pointee.isLimited, !pool.pointee.method.isByHash,
+            pool.pointee.stick == nil || pool.pointee.sticksByRules
+        {
             if last != nil { readLoads(pool, routes) }
             pickFree(stream, from: row, avoiding: avoided, reason, routes, now)
             return true
@@ -181,8 +189,10 @@ struct ServerPicker {
         switch pool.pointee.method {
         case .sequence: return Selection.next(sequence.span, cursor: &cursor.pointee, avoiding: avoided)
         case .leastLoaded, .twoRandom, .first: return nextRowByLoad(pool, cursor, avoiding: avoided, routes)
-        case .sourceMap, .pathMap: return Selection.next(sequence.span, cursor: &hash, avoiding: avoided)
-        case .sourceRing, .pathRing:
+        case .keyMap where !stream.has(.hashed), .keyRing where !stream.has(.hashed):
+            return Selection.next(sequence.span, cursor: &cursor.pointee, avoiding: avoided)
+        case .sourceMap, .pathMap, .keyMap: return Selection.next(sequence.span, cursor: &hash, avoiding: avoided)
+        case .sourceRing, .pathRing, .keyRing:
             let points: UnsafeBufferPointer<RingPoint> = routes.ring(pool)
             return HashRing.pick(points.span, hash: hash, avoiding: avoided)
         }

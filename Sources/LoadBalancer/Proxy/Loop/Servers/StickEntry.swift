@@ -7,10 +7,11 @@ struct StickEntry {
     private let routes: Routes
     private let now: Int64
 
-    /// Nil if the pool has no stick table.
+    /// Nil if the pool has no stick table, or if rules compute its keys.
     @inline(__always)
     init?(_ stream: StreamPointer, _ routes: Routes, now: Int64) {
-        guard let table = routes.pool(of: stream).pointee.stick else { return nil }
+        let pool: PoolPointer = routes.pool(of: stream)
+        guard let table = pool.pointee.stick, !pool.pointee.sticksByRules else { return nil }
         self.table = table
         self.stream = stream
         self.routes = routes

@@ -3,9 +3,16 @@ import ProxyControl
 
 /// Responses that the proxy generates.
 extension Loop {
-    /// Ends a stream that cannot be served: with an error response in HTTP mode, with a reset in TCP mode.
+    /// Ends a stream that cannot be served: with an error response in HTTP mode, with a FIN in TCP mode.
     mutating func fail(_ stream: StreamPointer, _ reason: AnswerReason) {
-        if stream.has(.http) { answer(stream, reason) } else { closeUnanswered(stream, reason, reset: true) }
+        if stream.has(.http) { return answer(stream, reason) }
+        // Lingering would hold on to what the process is short of.
+        if reason.isLocalShortage { return closeUnanswered(stream, reason, reset: false) }
+        let client: SlotPointer = stream.client
+        log.noteReason(stream, reason)
+        if let upstream: SlotPointer = stream.pointee.upstream { closeServer(upstream) }
+        endStream(stream, isCut: false)
+        linger(client)
     }
 
     /// Logs a stream and closes its connections without a response.

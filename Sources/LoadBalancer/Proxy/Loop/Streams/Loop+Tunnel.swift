@@ -76,6 +76,8 @@ extension Loop {
         guard let upstream = stream.pointee.upstream else { return }
         guard relayToServer(stream, upstream), relayToClient(stream, upstream) else { return abort(client) }
         if client.has(.shut), upstream.has(.shut) { return closeTunnel(stream, upstream) }
+        // A client whose direction has ended is not read, so only its event reports a reset.
+        if upstream.has(.shut), client.has(.failed) { return abort(client) }
         let tunnel: Int64? = routes.tunnelTimeout(of: stream)
         wheel.set(client, now + (tunnel ?? routes.clientTimeout(of: stream)))
         wheel.set(upstream, now + (tunnel ?? routes.serverTimeout(of: stream)))
@@ -88,25 +90,41 @@ extension Loop {
     private mutating func finTimeout(of side: SlotPointer, _ stream: StreamPointer) -> Int64? {
         let isClient: Bool = side == stream.client
         guard let other: SlotPointer = isClient ? stream.pointee.upstream : stream.client else { return nil }
-        let hasUnsent: Bool = !side.pointee.output.isEmpty || other.pointee.pipeCount > 0
         // A side is not idle while the other one does not take what it has sent.
-        let isHeldUp: Bool = !other.pointee.output.isEmpty || side.pointee.pipeCount > 0
-        guard side.has(.shut) ? !isHeldUp : other.has(.shut) && hasUnsent else { return nil }
+        let isAwaited: Bool =
+            side.has(.shut)
+            ? !Self.hasUnsent(to: other, from: side) : other.has(.shut) && Self.hasUnsent(to: side, from: other)
+        guard isAwaited else { return nil }
         let time: Int64 =
             isClient ? routes.frontend(of: stream).pointee.clientFin : routes.pool(of: stream).pointee.serverFin
         return time > 0 ? time : nil
     }
 
-    /// `reason` names the timeout that applies where the pool has no `timeout-tunnel`.
-    mutating func expireTunnel(_ stream: StreamPointer, _ reason: AnswerReason) {
-        let side: SlotPointer? = reason == .clientTimeout ? stream.client : stream.pointee.upstream
-        guard let side, finTimeout(of: side, stream) != nil else {
-            return cut(stream.client, routes.pool(of: stream).pointee.tunnel != nil ? .tunnelTimeout : reason)
+    /// Ends the direction from an idle side, as HAProxy does, and resets a side that does not read its data.
+    ///
+    /// `timeout` names the side's own timeout, which applies where the pool has no `timeout-tunnel`.
+    mutating func expireTunnel(_ stream: StreamPointer, _ timeout: AnswerReason) {
+        let client: SlotPointer = stream.client
+        guard let upstream: SlotPointer = stream.pointee.upstream else { return abort(client) }
+        let (side, other): (SlotPointer, SlotPointer) =
+            timeout == .clientTimeout ? (client, upstream) : (upstream, client)
+        let isTunnelTimeout: Bool = routes.tunnelTimeout(of: stream) != nil && finTimeout(of: side, stream) == nil
+        let reason: AnswerReason = isTunnelTimeout ? .tunnelTimeout : timeout
+        if Self.hasUnsent(to: side, from: other) { return cut(client, reason) }
+        side.pointee.deadline = .max
+        // The other side's timer runs on.
+        if other.has(.shut) || Self.hasUnsent(to: other, from: side) { return }
+        if stream.pointee.notes.answer == nil { log.noteReason(stream, reason) }
+        if side == client { stream.set(.stopped) }
+        Self.relayEnd(from: side, to: other)
+        if side.has(.shut) { return closeTunnel(stream, upstream) }
+        if let time: Int64 = finTimeout(of: other, stream), now + time < other.pointee.deadline {
+            wheel.set(other, now + time)
         }
-        guard stream.client.has(.shut) else { return cut(stream.client, reason) }
-        // The kernel may still hold the end of the server's data, which a reset would discard.
-        log.noteReason(stream, reason)
-        closeClient(stream.client)
+    }
+
+    private static func hasUnsent(to sink: SlotPointer, from source: SlotPointer) -> Bool {
+        !sink.pointee.output.isEmpty || source.pointee.pipeCount > 0
     }
 
     /// Returns false if the tunnel is broken.
@@ -140,13 +158,9 @@ extension Loop {
             upstream.acknowledge()
             if upstream.pointee.sentLast { upstream.clear(.unanswered) }
         case .ended: Self.relayEnd(from: upstream, to: client)
-        case .sourceFailed where stream.has(.stopped):
-            client.set(.shut)
-            client.endSending()
         case .sourceFailed:
-            stream.pointee.notes.abortCause = .serverAbort
-            // Passing the reset on would discard what the server sent before it.
-            guard client.hasUndeliveredBytes() else { return false }
+            // As under HAProxy, the client gets a FIN: a reset would discard what the server sent before.
+            if !stream.pointee.responseBody.endsWithError { stream.pointee.notes.abortCause = .serverAbort }
             stream.set(.stopped)
             upstream.set(.shut)
             client.set(.shut)

@@ -74,6 +74,8 @@ struct Stream {
         static let needsNewConnection: Flags = Flags(rawValue: 1 << 19)
         /// The server connection's timer fires before the response is due, for `DeliveryCheck`.
         static let awaitsDelivery: Flags = Flags(rawValue: 1 << 20)
+        /// `balance-hash` has set `pathHash`.
+        static let hashed: Flags = Flags(rawValue: 1 << 21)
         /// `use-server` has set its server, or `ignore-persist` applies.
         static let steered: Flags = Flags(rawValue: 1 << 28)
         /// Its request's cookie does not count, and its response gets none.
@@ -105,7 +107,7 @@ struct Stream {
     var attempts: UInt8 = 0
     /// Interim responses during the current attempt.
     var interims: UInt8 = 0
-    /// The hash of the path, for `balance uri`.
+    /// The hash of the path for `balance uri`, or of the value of `balance-hash`.
     var pathHash: UInt32 = 0
     var timeouts: TimeoutOverrides = TimeoutOverrides()
     /// When the server was last sent something that it has not responded to, by `EventBatching.now`; 0 for nothing.
