@@ -17,6 +17,8 @@ public struct StartJob: Hashable, Sendable {
     public var services: [Resource] = []
     /// For a virtual IP, the ports of its listeners.
     public var ports: [UInt16] = []
+    /// On the holder of a virtual IP, the latest clients of its listeners.
+    public var clients: [IPAddress] = []
     /// The resources that run on the standby, and that may stop to let this one start.
     public var residents: [Resource] = []
     /// All addresses that are not a node's own.

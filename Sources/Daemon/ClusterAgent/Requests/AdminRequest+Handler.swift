@@ -67,7 +67,10 @@ extension AdminRequest {
         case .observeStart(let request):
             .allNodes(
                 own: { $1.reply(.failed(AdminFailure(.refused, "only another node can ask for an observation"))) },
-                peer: { $0.standby.observe(request, id: $1.id, core: $0.core, reply: $0.reply(to: $1.peer, id: $1.id)) }
+                peer: {
+                    let reply: AdminReply = $0.reply(to: $1.peer, id: $1.id)
+                    $0.standby.observe(request, id: $1.id, core: $0.core, proxy: $0.proxy, reply: reply)
+                }
             )
         case .onNode(let name, let query):
             .allNodes(

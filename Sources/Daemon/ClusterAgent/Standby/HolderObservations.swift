@@ -1,5 +1,9 @@
 import AdminAPI
+import ClusterModel
+import LoadBalancerModel
 import Primitives
+import ProxyControl
+import ReplicatedState
 import RequestCore
 import ResourceRunner
 import StandbyChecks
@@ -20,6 +24,8 @@ final class HolderObservations {
         _ request: ObservationRequest,
         id: Random128,
         job: @autoclosure () -> StartJob?,
+        listeners: [Listener],
+        proxy: ProxySupervisor,
         reply: @escaping AdminReply
     ) {
         if let known = requests.first(where: { $0.id == id }) {
@@ -30,11 +36,23 @@ final class HolderObservations {
             return reply(.failed(AdminFailure(.refused, "\(request.resource) is not running on this node")))
         }
         let stored: Locked<AdminResponse?> = Locked(nil)
-        let isTaken: Bool = checker.observe(job, for: request) { observation in
-            stored.withLock { $0 = .startObservation(observation) }
-            reply(.startObservation(observation))
+        let clients: ListenerClients? = job.resource.virtualAddress.map { ListenerClients(of: $0, among: listeners) }
+        let observe: @Sendable (ExchangeReport?) -> Bool = { [checker] report in
+            var job: StartJob = job
+            job.clients = clients?.addresses(in: report?.exchanges ?? []) ?? []
+            return checker.observe(job, for: request) { observation in
+                stored.withLock { $0 = .startObservation(observation) }
+                reply(.startObservation(observation))
+            }
+        }
+        let question: ExchangeQuestion = ExchangeQuestion(query: ListenerClients.query) { report in
+            if observe(report) { return }
+            let response: AdminResponse = .failed(AdminFailure(.refused, "too many observations are waiting"))
+            stored.withLock { $0 = response }
+            reply(response)
         }
         // Otherwise the peer's next try begins it.
-        if isTaken { requests = requests.suffix(Self.mostRemembered - 1) + [(id, stored)] }
+        guard clients?.listeners.isEmpty == false && proxy.ask(question) || observe(nil) else { return }
+        requests = requests.suffix(Self.mostRemembered - 1) + [(id, stored)]
     }
 }

@@ -84,14 +84,27 @@ final class StandbyProof {
     }
 
     /// Answers a standby; `id` identifies a request that may be repeated.
-    func observe(_ request: ObservationRequest, id: Random128, core: NodeCore, reply: @escaping AdminReply) {
+    func observe(
+        _ request: ObservationRequest,
+        id: Random128,
+        core: NodeCore,
+        proxy: ProxySupervisor,
+        reply: @escaping AdminReply
+    ) {
         func job() -> StartJob? {
             guard Self.running(core).contains(request.resource) else { return nil }
             return core.state.configuration.resource(named: request.resource).map {
                 jobs(core).job(for: $0, on: core.id, running: [])
             }
         }
-        observations.answer(request, id: id, job: job(), reply: reply)
+        observations.answer(
+            request,
+            id: id,
+            job: job(),
+            listeners: core.state.configuration.listeners,
+            proxy: proxy,
+            reply: reply
+        )
     }
 
     /// The proxy's condition without the faults of files that are not due yet.

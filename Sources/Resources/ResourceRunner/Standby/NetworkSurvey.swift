@@ -39,12 +39,12 @@ struct NetworkSurvey {
     }
 
     /// On the holder: adds the routes to its recent clients, those of different networks first.
-    mutating func addRecentClients() {
+    mutating func addRecentClients(including known: [IPAddress]) {
         var sockets: TCPSockets? = try? TCPSockets()
         let connected: [IPAddress] = ((try? sockets?.list(local: [virtual])) ?? []).map(\.remote.address)
         let former: [IPAddress] = (try? TCPMetrics.peers(of: virtual, within: Self.clientAge)) ?? []
         var networks: Set<[UInt8]> = []
-        let clients: [IPAddress] = (connected + former).filter {
+        let clients: [IPAddress] = (connected + former + known).filter {
             networks.insert(Array($0.bytes.prefix($0.family == .v4 ? 3 : 8))).inserted
         }
         guard var socket: RouteSocket = try? RouteSocket() else { return }

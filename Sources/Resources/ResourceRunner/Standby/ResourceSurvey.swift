@@ -54,7 +54,7 @@ struct ResourceSurvey {
     /// Completes the observation on the node that runs the resource.
     mutating func observeAsHolder(standby: IPAddress?) {
         if var survey: NetworkSurvey = network {
-            survey.addRecentClients()
+            survey.addRecentClients(including: job.clients)
             let ports: [UInt16] = job.ports + survey.listeningPorts(of: processes(of: job.services).sockets)
             if let standby { survey.probe(ports, at: standby) }
             observation.network = survey.network
