@@ -132,7 +132,7 @@ struct DRBDHandlerTests {
         arguments: [
             ("controller1 controller2", "0x00000001", [2]), ("controller1 controller3 controller2", "0x00000005", [3]),
             ("controller1 controller2 controller3", "0x00000001", [2, 3]),
-            ("controller1 outside controller2 controller3", "0x0000000D", []),
+            ("controller1 backup1 controller2 controller3", "0x0000000D", []),
             ("controller1 misnamed controller2", "0x00000005", [3]),
             ("controller1 misnamed", "0x00000001", nil), ("controller1 controller2", "0x00000002", nil),
         ] as [(String, String, [Int]?)]

@@ -94,7 +94,8 @@ struct DocumentTests {
                 "10:13: location constraint \"location-A-n3-5\": there is no node \"n3\"; nodes: n1, n2",
                 "15:5: fence device \"d\": there is no node \"n9\"; nodes: n1, n2",
                 "19:13: listener \"web\": cookie requires mode=http",
-                "22:9: listener \"web\", server \"b\": 10.0.0.1:80 is also used by server \"a\"",
+                "22:9: listener \"web\", server \"b\": 10.0.0.1:80 is also used by server \"a\"; "
+                    + "add shared-address if that is intended",
             ]
         )
     }

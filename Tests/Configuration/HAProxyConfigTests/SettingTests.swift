@@ -22,7 +22,8 @@ struct SettingTests {
     }
 
     @Test(arguments: [
-        ("timeout client 20s", "timeout-tunnel", "20s"), ("timeout client 20s", "timeout-http-request", "20s"),
+        ("timeout server 20s", "timeout-tunnel", "20s"), ("timeout client 20s", "tunnel-side-timeouts", "true"),
+        ("timeout client 20s", "timeout-http-request", "20s"),
         ("timeout server 0", "timeout-server", "49d"), ("timeout check 3000", "timeout-check", "3s"),
         ("option forwardfor", "forwarded-proto", "false"), ("option redispatch 2", "redispatch", "2"),
         ("retry-on 503 0rtt-rejected", "retry-on", "503 non-idempotent"),

@@ -6,6 +6,7 @@ import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
+import RuleLanguage
 import TestSupport
 import Testing
 
@@ -158,6 +159,7 @@ struct LateHandoverTests {
         let rig = try HandoverRig(servers: 3) {
             $0.balance = .random
             $0.stick = Stickiness(key)
+            if key == .rules { $0.changeRules { $0.stickRules = ["match src", "store-request src"] } }
         }
         try rig.start()
         var pairs = [try first(rig)]

@@ -52,11 +52,11 @@ struct FaultyControllerTests {
         ([], true), ([.drops(.capabilities, 1), .doubles], true), ([.losesAnswers(.open, 1)], true),
         ([.losesAnswers(.rakp1, 1)], true), ([.drops(.rakp3, 1), .reorders], true), ([.full(1)], true),
         ([.losesAnswers(.command(0x02), 1), .doubles], true), ([.busy(1), .slowOff(.seconds(1))], true),
-        ([.comesBack(.milliseconds(500))], true),
+        ([.comesBack(.milliseconds(500))], true), ([.wrongChecksum], true),
         ([.silent], false), ([.speaksFromElsewhere], false), ([.onlyIPMI15], false), ([.downgrades], false),
         ([.refusesOpen(0x04, short: true)], false), ([.zeroTag], false), ([.wrongSession], false),
         ([.forgesRAKP2], false), ([.forgesRAKP4], false), ([.wrongSignature], false), ([.wrongPadding], false),
-        ([.wrongChecksum], false), ([.plainAnswers], false), ([.unsignedAnswers], false), ([.sameSequence], false),
+        ([.plainAnswers], false), ([.unsignedAnswers], false), ([.sameSequence], false),
         ([.completes(0x02, with: 0xD4)], false), ([.completes(0x01, with: 0xFF)], false), ([.stuck, .doubles], false),
     ]
 

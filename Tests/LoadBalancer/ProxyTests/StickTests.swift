@@ -4,6 +4,7 @@ import LinuxIO
 import LoadBalancerModel
 import Primitives
 import ProxyControl
+import RuleLanguage
 import Synchronization
 import TestSupport
 import Testing
@@ -41,6 +42,7 @@ struct StickTests {
         let planned = PlannedListener(
             .test(endpoint, origins, mode: mode) {
                 $0.stick = Stickiness(key)
+                if key == .rules { $0.changeRules { $0.stickRules = ["match src", "store-request src"] } }
                 change(&$0)
             }
         )

@@ -47,7 +47,8 @@ struct ValidationTests {
             found == [
                 "node \"ctl2\": id 1 is also used by node \"ctl1\"",
                 "resource \"VIP2\": address 192.168.0.30 is also used by resource \"VIP\"",
-                "listener \"horizon\", server \"ctl2\": 192.168.0.10:80 is also used by server \"ctl1\"",
+                "listener \"horizon\", server \"ctl2\": 192.168.0.10:80 is also used by server \"ctl1\"; "
+                    + "add shared-address if that is intended",
                 "listener \"other\": bind 192.168.0.30:80 is also used by listener \"horizon\"",
             ]
         )

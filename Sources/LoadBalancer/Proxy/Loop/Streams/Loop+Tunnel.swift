@@ -76,8 +76,8 @@ extension Loop {
         guard let upstream = stream.pointee.upstream else { return }
         guard relayToServer(stream, upstream), relayToClient(stream, upstream) else { return abort(client) }
         if client.has(.shut), upstream.has(.shut) { return closeTunnel(stream, upstream) }
-        // A client whose direction has ended is not read, so only its event reports a reset.
-        if upstream.has(.shut), client.has(.failed) { return abort(client) }
+        // A client that has timed out is not read, so only its event reports a reset.
+        if stream.has(.stopped), client.has(.failed) { return abort(client) }
         let tunnel: Int64? = routes.tunnelTimeout(of: stream)
         wheel.set(client, now + (tunnel ?? routes.clientTimeout(of: stream)))
         wheel.set(upstream, now + (tunnel ?? routes.serverTimeout(of: stream)))
@@ -184,7 +184,7 @@ extension Loop {
         if !stream.has(.http) {
             shortSessions.note(now - client.pointee.started, at: stream.pointee.listener, now: now)
         }
-        endStream(stream, isCut: stream.pointee.notes.abortCause == .serverAbort)
+        endStream(stream, isCut: stream.pointee.notes.abortCause == .serverAbort || stream.pointee.notes.answer != nil)
         if hasUnreadInput { linger(client) } else { discardClient(client, reset: false) }
     }
 }
