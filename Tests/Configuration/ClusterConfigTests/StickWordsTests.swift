@@ -57,7 +57,7 @@ struct StickWordsTests {
 
     @Test
     func `What cannot be is said with a remedy`() {
-        #expect(problems("stick=on path").first?.contains("use 'on src'") == true)
+        #expect(problems("stick=by path").first?.contains("use 'on src'") == true)
         #expect(problems("stick-table=size 10").first?.contains("requires \"stick\"") == true)
         #expect(problems("stick=on dst", "stick-table=expire 1h").first?.contains("remove expire") == true)
         #expect(problems("stick=on src", "stick-table=size 1m").first?.contains("from 1 to 262144") == true)

@@ -10,20 +10,19 @@ struct SilentLossTests {
     /// An option with its arguments has at most this many words, like `hdr NAME VALUE`.
     private static let longestOption = 3
     /// What restates a default, or has no effect in HAProxy either, as `KEYWORD: WORDS`.
-    private static let withoutEffect: Set<String> = ["bind: v4v6", "stick-table: type ip"]
+    private static let withoutEffect: Set<String> = ["balance: roundrobin", "bind: v4v6", "stick-table: type ip"]
     /// The sample files have these options only where they restate a default, or where HAProxy ignores them.
     private static let supplement = """
         global
           ssl-server-verify none
         defaults
           mode http
-          balance leastconn
         listen a
           bind 192.0.2.1:80
-          balance roundrobin
           option httpchk
           http-check send hdr User-Agent "probe" meth HEAD
           server a 192.0.2.2:443 check ssl verify required ca-file /etc/ca.pem
+          server b 192.0.2.3:443 ssl ca-file /etc/ca.pem
         listen b
           bind 192.0.2.1:81
           default-server ssl verify required ca-file /etc/ca.pem

@@ -38,11 +38,11 @@ struct FaultyControllerTests {
     private static let faults: [(String, Bool)] = [
         ("", true), ("drop=authcap:1", true), ("drop=open:1", true), ("drop=rakp1:1", true), ("drop=rakp3:1", true),
         ("noreply=rakp3:1", true), ("drop=cmd:02:1", true), ("noreply=cmd:02:1", true), ("dup", true),
-        ("reorder", true), ("busy=2", true), ("off-delay=1", true), ("delay=0.2", true),
+        ("reorder", true), ("busy=2", true), ("off-delay=1", true), ("delay=0.2", true), ("bad-checksum", true),
         ("bad-rakp2-mac", false), ("bad-rakp4-mac", false), ("downgrade", false), ("wrong-sid", false),
         ("wrong-tag", false), ("v15-only", false), ("open-status=01", false), ("open-status=01 open-short", false),
         ("bad-authcode", false), ("bad-pad", false), ("plain-reply", false), ("unsigned-reply", false),
-        ("same-seq", false), ("bad-checksum", false), ("stuck", false),
+        ("same-seq", false), ("stuck", false),
         // No session lives long enough for both readings, and those of two sessions prove nothing.
         ("forget=2", false), ("forget=3", false),
     ]

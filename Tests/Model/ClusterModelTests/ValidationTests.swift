@@ -143,7 +143,7 @@ struct ValidationTests {
             }
             configuration.fenceDevices = []
         }
-        #expect(found == ["nodes: 33 exceeds the limit of 32"])
+        #expect(found == ["nodes: 33 exceeds the limit of 32 for nodes"])
     }
 
     @Test
