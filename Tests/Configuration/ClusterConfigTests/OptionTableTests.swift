@@ -172,7 +172,7 @@ extension OptionTableTests {
                     "cookie=JSESSIONID prefix", "cookie=SRV insert preserve postonly maxidle 30m maxlife 8h dynamic",
                     "cookie=SRV insert httponly secure domain .example.org attr SameSite=Lax",
                 ],
-            7: ["stick=match req.cook(ID); store-response res.cook(ID)"],
+            7: ["stick=match req.cook(ID); store-response res.cook(ID)", "stick-table=len 64 size 1000"],
         ],
         otherFields: ["name", "servers", "cookie.dynamicKey"]
     )

@@ -1,4 +1,5 @@
 import ClusterConfig
+import ClusterModel
 import ConfigurationSchema
 import LoadBalancerModel
 import Primitives
@@ -55,6 +56,13 @@ struct StickWordsTests {
         #expect(problems("stick-table=store gpc0,gpc0").first?.contains("given twice") == true)
     }
 
+    @Test(arguments: [("on src", true), ("store-request src", false)])
+    func `Only a table for rules has a key length`(stick: String, isRefused: Bool) throws {
+        var configuration = ClusterConfiguration(name: "c", nodes: [])
+        configuration.listeners = [try parse("stick=\(stick)", "stick-table=type string")]
+        #expect(configuration.validate().contains { $0.description.contains("no type other than ip") } == isRefused)
+    }
+
     @Test
     func `What cannot be is said with a remedy`() {
         #expect(problems("stick=by path").first?.contains("use 'on src'") == true)
@@ -65,7 +73,7 @@ struct StickWordsTests {
         #expect(problems("stick=on src", "stick-table=size 0").count == 1)
         #expect(problems("stick=on src", "stick-table=size 5 peers p").first?.contains("share the table") == true)
         #expect(problems("stick=on src", "stick-table=size").first?.contains("requires a value") == true)
-        #expect(problems("stick=on src", "stick-table=type string").first?.contains("use ip") == true)
+        #expect(problems("stick=on src", "stick-table=type text").first?.contains("use ip") == true)
         #expect(problems("stick=on src", "stick-table=size 5 size 6").first?.contains("given twice") == true)
     }
 }
