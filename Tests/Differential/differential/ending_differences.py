@@ -13,8 +13,6 @@ ALLOWED: dict[str, dict[str, str]] = {
     },
     # HAProxy discards what the client sends after the server's FIN.
     "tunnel-server-half-closes": {"server": "late FIN"},
-    # HAProxy 2.6 may notice the client's reset only when it has more to send.
-    **{f"{state}-client-resets": {"server": "RST"} for state in ("waiting", *_RESPONSES)},
     # An upload that fails gets a status, where HAProxy just closes.
     "uploading-client-half-closes": {"client": "400 FIN"},
     "uploading-server-resets": {"client": "502 FIN"},

@@ -69,14 +69,18 @@ class Scenario:
     answers: bool = True
     # Nothing listens for a server that is missing, and these are its options.
     missing: str | None = None
+    # Whether the other side sends more right after the action.
+    continues: bool = False
 
 
 def _endings(state: State, side: str) -> list[Scenario]:
     name: str = f"{state.name}-{side}"
+    # Neither proxy is sure to notice the reset of such a client until it has more to send.
+    awaits_response: bool = side == "client" and not state.client_rest
     return [
         Scenario(f"{name}-closes", state, side, close),
         Scenario(f"{name}-half-closes", state, side, half_close),
-        Scenario(f"{name}-resets", state, side, reset),
+        Scenario(f"{name}-resets", state, side, reset, continues=awaits_response),
     ]
 
 

@@ -88,6 +88,11 @@ def connect(number: int) -> socket.socket:
 def end(scenario: Scenario, sides: dict[str, socket.socket]) -> Outcome:
     other: str = "server" if scenario.side == "client" else "client"
     scenario.act(sides[scenario.side])
+    if scenario.continues:
+        try:
+            sides[other].sendall(scenario.state.server_rest[:-4] or scenario.state.server_rest[:1])
+        except ConnectionResetError:
+            return {other: "RST", scenario.side: "gone"}
     outcome: Outcome = {other: read_to_end(sides[other])}
     if scenario.answers:
         with suppress(OSError):

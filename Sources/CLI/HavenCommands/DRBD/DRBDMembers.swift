@@ -8,7 +8,7 @@ struct DRBDMembers {
 
     /// DRBD 9's host names by node ID.
     private let hosts: [Int: String]
-    /// The hosts that will miss writes. A name is empty if DRBD does not give it.
+    /// The hosts that will miss writes; a name is empty if DRBD does not give it.
     let stale: [String]
     /// Whether DRBD counts this host's replica as up to date.
     let isUpToDate: Bool
