@@ -8,21 +8,22 @@ extension Loop {
         if stream.has(.http) { return answer(stream, reason) }
         // Lingering would hold on to what the process is short of.
         if reason.isLocalShortage { return closeUnanswered(stream, reason, reset: false) }
-        let client: SlotPointer = stream.client
-        log.noteReason(stream, reason)
-        if let upstream: SlotPointer = stream.pointee.upstream { closeServer(upstream) }
-        endStream(stream, isCut: false)
-        linger(client)
+        linger(endUnanswered(stream, reason))
     }
 
     /// Logs a stream and closes its connections without a response.
     mutating func closeUnanswered(_ stream: StreamPointer, _ reason: AnswerReason, reset: Bool) {
+        discardClient(endUnanswered(stream, reason), reset: reset)
+    }
+
+    /// Logs a stream and closes its server connection; returns the client, which is still open.
+    private mutating func endUnanswered(_ stream: StreamPointer, _ reason: AnswerReason) -> SlotPointer {
         let client: SlotPointer = stream.client
         log.noteReason(stream, reason)
         if let upstream: SlotPointer = stream.pointee.upstream { closeServer(upstream) }
         // The client has received nothing, so nothing is cut.
         endStream(stream, isCut: false)
-        discardClient(client, reset: reset)
+        return client
     }
 
     /// Ends an HTTP stream with an error response, or cuts the connection if a response has begun.
