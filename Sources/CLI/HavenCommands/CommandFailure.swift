@@ -1,6 +1,7 @@
 public import AdminAPI
 public import AdminIO
 import ClusterConfig
+import ClusterSetup
 public import ConfigurationSchema
 
 /// What a command ends with when it does not succeed: a text for the operator and an exit code for scripts.
@@ -54,7 +55,9 @@ public struct CommandFailure: Error, Hashable, Sendable {
     public init(_ error: AdminClientError) {
         switch error {
         case .agentDown(let path):
-            let remedy = "start it with haven cluster start, or create a cluster with haven cluster setup"
+            let remedy: String =
+                BootstrapNotice.explanation()
+                ?? "start it with haven cluster start, or create a cluster with haven cluster setup"
             self.init(.unreachable, "the agent on this node is not running (\(path)); \(remedy)")
         case .denied(let path):
             self.init(

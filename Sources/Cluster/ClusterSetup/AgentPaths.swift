@@ -51,6 +51,8 @@ public struct AgentPaths: Sendable, Hashable {
     public var life: String { run + "/life" }
     /// Exists once the node has ruled out, since it booted, that others have continued without it.
     public var admitted: String { run + "/admitted" }
+    /// What a running bootstrap waits for.
+    public var bootstrapNotice: String { run + "/bootstrap.waiting" }
     /// The recent crashes of the agent.
     public var crashes: String { run + "/crashes" }
     /// The programs that resource agents call and that Pacemaker has elsewhere.

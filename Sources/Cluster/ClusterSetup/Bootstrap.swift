@@ -43,6 +43,7 @@ public struct Bootstrap {
             throw .failed("\(error); is an agent or another bootstrap running on this host?")
         }
         let deadline: Instant = Clock.monotonic() + timeout
+        let notice: BootstrapNotice? = BootstrapNotice(paths: paths)
         var shown: String = ""
         repeat {
             let step: BootstrapCore.Step
@@ -62,7 +63,9 @@ public struct Bootstrap {
                 } catch { reason = error.description }
             }
             if reason.isEmpty { reason = shown }
-            if exchange(&shown, with: reason) != reason { progress("waiting: \(reason)") }
+            guard exchange(&shown, with: reason) != reason else { continue }
+            notice?.publish(reason)
+            progress("waiting: \(reason)")
         } while Clock.monotonic() < deadline
         throw .timedOut(
             "this host has not joined within \(timeout.components.seconds) s: \(shown); run the same command on every "

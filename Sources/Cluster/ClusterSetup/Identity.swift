@@ -182,8 +182,9 @@ public enum IdentityError: Error, CustomStringConvertible, Sendable {
     public var description: String {
         switch self {
         case .missing(let path):
-            "this node belongs to no cluster (\(path) does not exist); create one with haven cluster setup, or "
-                + "join one with haven cluster join"
+            "this node belongs to no cluster (\(path) does not exist); "
+                + (BootstrapNotice.explanation()
+                    ?? "create one with haven cluster setup, or join one with haven cluster join")
         case .unreadable(let path): "cannot read \(path); the agent must run as root"
         case .damaged(let path):
             "\(path) is damaged; run haven cluster destroy on this node, then join again with a new token "

@@ -23,6 +23,7 @@ public final class JoinDesk {
     private var bootstraps: BootstrapResponder?
     /// The token that each node got for its newest bootstrap query.
     private var bootstrapTokens: [NodeID: (name: Random128, end: Instant)] = [:]
+    private var isBranchWanted: Bool = false
     private var buffer = [UInt8](repeating: 0, count: DatagramSocket.largest)
 
     /// Opens the socket at the node's own address.
@@ -170,6 +171,9 @@ public final class JoinDesk {
         return joined
     }
 
+    /// Whether a node can be admitted only if this one continues alone; reading it resets it.
+    public func takeBranchRequest() -> Bool { exchange(&isBranchWanted, with: false) }
+
     private func answerBootstrap(
         count: Int,
         from: IPAddress,
@@ -188,6 +192,9 @@ public final class JoinDesk {
         let document: (Identity) -> Identity
         switch facts.decide(query, from: from, foundingVolumes: volumes) {
         case .answer(let answer): return request.sealing(answer)
+        case .continueAlone:
+            isBranchWanted = true
+            return request.sealing(.wait("it is about to continue alone"))
         case .founder(let id): (node, document) = (id, { $0.forNode(id) })
         case .learner(let id):
             (node, document) = (id, { $0.forNewcomer(id, former: facts.floors[id], members: facts.nodes) })

@@ -19,6 +19,11 @@ public struct RemoteShell: Sendable, Hashable {
     /// `ssh` that asks nothing, so that a missing key is an error and not a prompt that hangs.
     public static let ssh = RemoteShell(words: ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"])
 
+    /// Whether this is the default shell, in an image that lacks it.
+    public var isMissingInContainer: Bool {
+        words == Self.ssh.words && ContainerImage.isInside && Invocation.find(words[0]) == nil
+    }
+
     /// Uses other words.
     public init(words: [String]) { self.words = words }
 
@@ -100,7 +105,11 @@ public struct RemoteShell: Sendable, Hashable {
         timeout: Duration
     ) throws(SetupError) -> RunResult {
         guard let first = words.first, let program = first.contains("/") ? first : Invocation.find(first) else {
-            throw .step(node: node.name, step: step, reason: "the program \"\(words.first ?? "")\" was not found")
+            let reason: String =
+                isMissingInContainer
+                ? "a container cannot reach other hosts; \(ContainerImage.remedy(for: step))"
+                : "the program \"\(words.first ?? "")\" was not found"
+            throw .step(node: node.name, step: step, reason: reason)
         }
         let host: String = address ?? node.name
         func run(

@@ -9,6 +9,8 @@ public struct BootstrapAdmission: Sendable {
         case founder(NodeID)
         /// Issue a token for a learner.
         case learner(NodeID)
+        /// Start the survivor's branch, as for an operator's change; the node asks again.
+        case continueAlone
         /// Only answer.
         case answer(BootstrapAnswer)
     }
@@ -19,6 +21,8 @@ public struct BootstrapAdmission: Sendable {
     public var nodes: [Node]
     /// Whether the member has quorum and has applied the log, so that it knows of every removal.
     public var isCurrent: Bool = false
+    /// Whether it has lost the other node of a pair, and would continue alone for a change (rule 4.2-e).
+    public var isLastOfPair: Bool = false
     /// Whether its log is the one that the cluster began with.
     public var isOriginalBranch: Bool = true
     /// The nodes whose agents it hears, and itself.
@@ -38,7 +42,7 @@ public struct BootstrapAdmission: Sendable {
             return .founder(node.id)
         }
         guard isCurrent else {
-            return .answer(.wait("it is a member, but has no quorum; run haven quorum status there"))
+            return decideWithoutQuorum(for: query.volume == BootstrapQuery.volumeOfMember ? nil : node)
         }
         if query.volume == BootstrapQuery.volumeOfMember {
             return .answer(.isConfigured(nodes.contains { $0.name == query.node }))
@@ -50,5 +54,19 @@ public struct BootstrapAdmission: Sendable {
         }
         guard !running.contains(node.id) else { return .answer(.wait("it still hears an agent of \(node.name)")) }
         return .learner(node.id)
+    }
+
+    /// The other voter of a pair never returns with its vote if its own address answers without an identity.
+    private func decideWithoutQuorum(for empty: Node?) -> Decision {
+        guard let empty, empty.role.votes, nodes.count(where: \.role.votes) == 2, !running.contains(empty.id) else {
+            return .answer(.wait("it is a member, but has no quorum; run haven quorum status there"))
+        }
+        if isLastOfPair { return .continueAlone }
+        return .answer(
+            .wait(
+                "it has no quorum without \(empty.name); once the former agent of \(empty.name) cannot return, run "
+                    + "there: haven stonith confirm \(empty.name) --yes"
+            )
+        )
     }
 }

@@ -86,6 +86,23 @@ struct BootstrapTests {
     }
 
     @Test
+    func `The last of a pair continues alone only for the empty peer at its own address`() {
+        var member = BootstrapAdmission(cluster: "site", nodes: Array(nodes.prefix(2)))
+        func decide(_ query: BootstrapQuery, from: Int = 2) -> BootstrapAdmission.Decision {
+            member.decide(query, from: nodes[from - 1].addresses[0], foundingVolumes: [:])
+        }
+        #expect("\(decide(core(2).query))".contains("haven stonith confirm n2 --yes"))
+        member.isLastOfPair = true
+        #expect(decide(core(2).query) == .continueAlone)
+        let booted = BootstrapQuery(cluster: "site", node: "n2", volume: BootstrapQuery.volumeOfMember, plan: 0)
+        for decision in [decide(booted), decide(core(2).query, from: 3), decide(core(3).query, from: 3)] {
+            #expect("\(decision)".contains("has no quorum; run haven quorum status"))
+        }
+        member.running = [NodeID(2)]
+        #expect(decide(core(2).query) != .continueAlone)
+    }
+
+    @Test
     func `A member learns of its removal only from a node with quorum, and gets no token`() {
         var member = BootstrapAdmission(cluster: "site", nodes: Array(nodes.prefix(2)))
         func answer(_ number: Int) -> BootstrapAnswer? {

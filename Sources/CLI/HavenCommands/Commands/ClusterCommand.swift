@@ -104,11 +104,11 @@ struct ClusterCommand: ParsableCommand {
         func run(_ session: Session) throws(CommandFailure) {
             let token = try session.readFile("-").drop(while: \.isWhitespace).prefix { !$0.isWhitespace }
             if token.isEmpty {
-                let example = "haven cluster token NODE | ssh NODE haven cluster join"
-                throw CommandFailure(
-                    .usage,
-                    "no token on standard input; on a cluster node, run: \(example)"
-                )
+                let remedy: String =
+                    ContainerImage.isInside
+                    ? "a container needs none, and joins when it starts"
+                    : "on a cluster node, run: haven cluster token NODE | ssh NODE haven cluster join"
+                throw CommandFailure(.usage, "no token on standard input; \(remedy)")
             }
             try ClusterMembership.join(token: String(token), start: start, session)
         }

@@ -1,4 +1,5 @@
 import ClusterModel
+import ClusterSetup
 import ImportReport
 import KeepalivedConfig
 import Primitives
@@ -10,7 +11,7 @@ enum ImportHeader {
         let services: [String] =
             (inputs.keepalived.isEmpty ? [] : ["keepalived"]) + (inputs.haproxy.isEmpty ? [] : ["haproxy"])
         let hasPacemaker: Bool = inputs.cib != nil || inputs.corosync != nil
-        let setup: String = "  haven cluster setup --start \(setupArguments(result))"
+        let setup: String = "  \(ContainerImage.setupCommand) \(setupArguments(result))"
         var lines: [String] = [
             services.isEmpty
                 ? "Created by haven import. To migrate from Pacemaker (see docs/guide/import.md):"

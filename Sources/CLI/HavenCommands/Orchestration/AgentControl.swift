@@ -50,6 +50,8 @@ struct AgentControl {
                 PoolWarnings.announce(Supposition(standby: nodes), session)
             }
             try stop()
+        } else if action == .start, shell.isMissingInContainer {
+            runOverShell(action, skippingOnline(try findTargets()))
         } else {
             runOverShell(action, try findTargets())
         }
@@ -71,6 +73,18 @@ struct AgentControl {
             others: chosen.filter { $0.name != own },
             isWholeCluster: chosen.count == nodes.count
         )
+    }
+
+    /// A host starts its container at boot, so waiting for the node is all that another container can do.
+    private func skippingOnline(_ targets: Targets) -> Targets {
+        let absent: [NodeName] = Polling.remainder(after: AgentService.startPatience) {
+            let online: [NodeName] = (try? session.status())?.nodes.filter { $0.state == .online }.map(\.name) ?? []
+            return targets.others.map(\.name).filter { !online.contains($0) }
+        }
+        for node in targets.others where !absent.contains(node.name) { session.print("\(node.name): started") }
+        var rest: Targets = targets
+        rest.others.removeAll { !absent.contains($0.name) }
+        return rest
     }
 
     private mutating func runOverShell(_ action: AgentAction, _ targets: Targets) {

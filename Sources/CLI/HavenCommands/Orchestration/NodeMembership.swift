@@ -124,7 +124,8 @@ struct NodeMembership {
             try shell.run(["haven", "cluster", "destroy"], on: machine, step: "destroy")
             session.print("\(name): cluster state removed")
         } catch {
-            session.printError("\(error); run there: haven cluster destroy, or remove the container's volume")
+            let remedy: String = "; run there: haven cluster destroy, or remove the container's volume"
+            session.printError("\(error)" + (shell.isMissingInContainer ? "" : remedy))
         }
     }
 

@@ -113,7 +113,7 @@ struct BackupRestoration {
 
     private static func setupCommand(_ saved: ClusterConfiguration) -> String {
         let roles: [String] = saved.nodes.filter { $0.role != .member }.map { "--\($0.role.rawValue) \($0.name)" }
-        return (["haven cluster setup --start"] + roles + [saved.name] + saved.nodes.map(argument))
+        return ([ContainerImage.setupCommand] + roles + [saved.name] + saved.nodes.map(argument))
             .joined(separator: " ")
     }
 

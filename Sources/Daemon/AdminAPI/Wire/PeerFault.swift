@@ -55,13 +55,15 @@ public enum PeerFault: String, Codable, Sendable, CaseIterable {
             "compare haven status and haven key status on both, and check that no other host has the address of \(peer)"
         case .rejected: "allow UDP port \(Self.port) in the firewall on \(peer), and in any between the nodes"
         case .heardByOthers: "check the network and firewalls (UDP port \(Self.port)) between \(node) and \(peer)"
-        case .portClosed: "run haven cluster start \(peer); if it runs, allow UDP port \(Self.port) in its firewall"
+        case .portClosed:
+            "run haven cluster start \(peer), or start its container; if it runs, allow UDP port \(Self.port) in its "
+                + "firewall"
         }
     }
 
     private static func rejoin(_ node: NodeName, through member: NodeName) -> String {
-        "run haven cluster stop and haven cluster destroy on \(node), then on \(member): "
-            + "haven cluster token \(node) | ssh \(node) haven cluster join --start"
+        "run haven cluster stop and haven cluster destroy on \(node), then pipe haven cluster token \(node) on "
+            + "\(member) into haven cluster join --start on \(node); for a container, replace its volume instead"
     }
 }
 

@@ -185,7 +185,7 @@ final class AgentLoop {
     private func handle(_ event: Poller.Event) {
         switch EventSources.source(of: event.token) {
         case .inbox: handleInbox()
-        case .joins: membership.receiveJoins(core: core)
+        case .joins: if let input: NodeInput = membership.receiveJoins(core: core) { feed(input) }
         case .arbiter: arbiter.receive(token: event.token, feed: feed)
         case .link: for event in links.receive(token: event.token, now: Clock.monotonic()) { handle(event) }
         case .signals:

@@ -35,16 +35,18 @@ final class PeerMembership {
 
     var nextDeadline: Instant? { joins.nextDeadline }
 
-    /// Reads the join socket.
-    func receiveJoins(core: NodeCore) {
+    /// Reads the join socket, and returns what the core must do for a bootstrapping node.
+    func receiveJoins(core: NodeCore) -> NodeInput? {
         let now: Instant = Clock.monotonic()
         joins.receive(now: now, cluster: admission(core, now: now))
+        return joins.takeBranchRequest() ? .continueAlone : nil
     }
 
     private func admission(_ core: NodeCore, now: Instant) -> BootstrapAdmission {
         let nodes: [Node] = core.state.configuration.nodes
         var facts: BootstrapAdmission = BootstrapAdmission(cluster: core.state.configuration.name, nodes: nodes)
         facts.isCurrent = core.hasCaughtUp && core.isQuorate(at: now)
+        facts.isLastOfPair = core.isLastOfPair
         facts.isOriginalBranch = core.consensus.branch == .origin
         for node in nodes.map(\.id) {
             facts.floors[node] = core.incarnationFloor(ofNextLifeOf: node)

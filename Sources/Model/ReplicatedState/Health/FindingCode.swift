@@ -147,7 +147,7 @@ extension Finding.Code {
     static let catalog: [Self: Entry] = [
         .noStatus: (.agent, "see systemctl status havend"),
         .noQuorum: (.quorum, "see haven quorum status"),
-        .nodeOffline: (.node, "power it on, or run haven cluster start NAME"),
+        .nodeOffline: (.node, "power it on, run haven cluster start NAME, or start its container"),
         .nodeSuspect: (.node, "see haven link status"),
         .nodeWithoutLease: (.node, "check its firewall, and run haven link status there"),
         .maintenanceMode: (.maintenance, "haven property set maintenance-mode=false"),
