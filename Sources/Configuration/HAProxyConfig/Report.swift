@@ -9,6 +9,11 @@ struct Explanation: Error, Hashable {
         self.reason = reason
         self.remedy = remedy
     }
+
+    /// For what some node's version cannot do yet.
+    static func needsLevel(_ level: Int, _ subject: String = "it") -> Explanation {
+        Explanation("\(subject) needs protocol level \(level)", "upgrade every node")
+    }
 }
 
 /// The findings of an import or of a part of it, and the lines that it has dealt with.

@@ -55,7 +55,7 @@ public struct Field: Sendable {
 
 /// The field lines of one head; reused from head to head, never allocated anew.
 public struct FieldTable: Sendable {
-    var rows = InlineArray<250, Field>(repeating: Field())
+    var rows = InlineArray<1024, Field>(repeating: Field())
     /// How many lines the head has.
     public internal(set) var count = 0
 

@@ -22,11 +22,11 @@ public enum HeadLimits {
     /// The longest head where nothing else is said; longer ones are refused with 431.
     public static let headBytes = 16_384
     /// The longest head that can be allowed.
-    public static let longestHead = 524_288
+    public static let longestHead = 1_048_576
     /// The most field lines where nothing else is said (HAProxy's `tune.http.maxhdr` allows 101).
     public static let fields = 100
     /// The most that can be allowed.
-    public static let mostFields = 250
+    public static let mostFields = 1024
     /// The longest method; registered ones have 17 letters at most.
     public static let methodBytes = 24
     /// The longest chunk-size line or trailer line.

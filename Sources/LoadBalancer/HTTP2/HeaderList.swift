@@ -24,6 +24,7 @@ public struct HeaderList: Sendable {
         var hasHost: Bool = false
         var declaresTrailers: Bool = false
         var acceptsTrailers: Bool = false
+        var hasExpectation: Bool = false
         var status: Int = 0
         var contentLength: Int64 = -1
     }
@@ -190,6 +191,7 @@ public struct HeaderList: Sendable {
             guard !findings.hasHost else { throw .malformed }
             findings.hasHost = true
             if let authority: Range<Int> = pseudo.authority { return try requireEqual(value, authority) }
+        case .expect: findings.hasExpectation = true
         default: if FieldSyntax.equals(name, "trailer") { findings.declaresTrailers = true }
         }
         text.append(name)
@@ -213,6 +215,7 @@ public struct HeaderList: Sendable {
     private mutating func finishRequest(_ message: inout InboundMessage, endsStream: Bool) {
         message.isHeadMethod = isMethod("HEAD")
         message.acceptsTrailers = findings.acceptsTrailers
+        message.hasExpectation = findings.hasExpectation
         if !cookies.isEmpty {
             text.append(contentsOf: cookies)
             text.append(literal: "\r\n")

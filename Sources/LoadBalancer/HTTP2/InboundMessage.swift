@@ -37,6 +37,8 @@ public struct InboundMessage: Sendable {
     public internal(set) var isHeadMethod: Bool
     /// Request: whether it has `te: trailers`.
     public internal(set) var acceptsTrailers: Bool = false
+    /// Request: whether it has an `expect` field.
+    public internal(set) var hasExpectation: Bool = false
     /// False for a response to an HTTP/1.0 client.
     let allowsChunks: Bool
     /// The DATA bytes that must still arrive; -1 if any number may.

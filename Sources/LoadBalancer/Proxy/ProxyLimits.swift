@@ -12,6 +12,8 @@ enum ProxyLimits {
     static let readBytes = 65_536
     /// Room in front of what is read, so that a rewritten head can be put right before its body.
     static let headRoom = 4096
+    /// With `http-buffer-request`, how much of a request is awaited; each read parses it again.
+    static let bufferedRequestBytes: Int = headReadBytes
     /// Rule states that a loop keeps for reuse.
     static let spareRuleStates: Int = 256
     /// Responses that a loop compresses at once; further ones pass unchanged.

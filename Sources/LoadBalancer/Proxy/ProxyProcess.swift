@@ -128,7 +128,7 @@ public final class ProxyProcess {
             var results: [CheckRunner.Result] = []
             for event in events { serve(event, now: now, into: &results) }
             events.removeAll(keepingCapacity: true)
-            checks.tick(now: now, poller: &poller, into: &results)
+            checks.tick(now: now, state: supervisor.stateHeader, poller: &poller, into: &results)
             // Errors first: a check that passed now came after them.
             let hastened = supervisor.takeErrors()
             supervisor.receive(results)

@@ -100,6 +100,8 @@ struct FrontendEntry {
     var isRemoved: Bool = false
     /// Whether a client may send another request on its connection.
     var keepsClients: Bool = true
+    /// `http-buffer-request`.
+    var buffersRequests: Bool = false
     /// Whether a drain before a planned stop affects it.
     var isDraining: Bool = false
     /// Whether it admits no request until its single writer has been switched.
@@ -141,6 +143,8 @@ struct PoolEntry {
     var closesServers: Bool = false
     /// `accept-invalid-http-response`.
     var repairsResponses: Bool = false
+    /// `http-pretend-keepalive`.
+    var pretendsKeepAlive: Bool = false
     /// `abortonclose`.
     var abortsOnClose: Bool = false
     var prefersLastServer: Bool = false

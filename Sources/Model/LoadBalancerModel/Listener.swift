@@ -84,6 +84,10 @@ public struct Listener: Hashable, Codable, Sendable {
     public var acceptsInvalidResponses: Bool?
     /// Whether a request is aborted when its client closes its sending side; nil: no.
     public var abortsOnClose: Bool?
+    /// `http-buffer-request`; nil: no.
+    public var buffersRequests: Bool?
+    /// `http-pretend-keepalive`; nil: no.
+    public var pretendsKeepAlive: Bool?
     /// `prefer-last-server`; nil: no.
     public var prefersLastServer: Bool?
     /// `rate-limit-sessions`: the most new connections per second on each node; nil for no limit.
@@ -223,6 +227,8 @@ public struct HTTPCheck: Hashable, Codable, Sendable {
     public var expect: [HTTPExpectation]?
     /// Whether a 404 of a server that is up means that it takes no new clients; nil: no.
     public var disableOn404: Bool?
+    /// `http-check send-state`; nil: no.
+    public var sendsState: Bool?
 
     /// Describes a check.
     public init(

@@ -84,3 +84,8 @@ public struct CounterTableSettings: Hashable, Codable, Sendable {
         self.columns = columns
     }
 }
+
+extension CounterTableSettings.KeyType {
+    /// The bytes to which a key is cut without `len`; nil for a type of fixed size.
+    public var defaultLength: Int? { self == .string || self == .binary ? CounterTableSettings.defaultKeyBytes : nil }
+}

@@ -82,8 +82,7 @@ public struct ListenerRules: Hashable, Codable, Sendable {
     /// How many bytes of a `stick` rule's key count; nil for all.
     public var stickKeyLength: Int? {
         guard let table: CounterTableSettings = counterTable else { return stickKeyBytes }
-        return table.type == .string || table.type == .binary
-            ? table.keyBytes ?? CounterTableSettings.defaultKeyBytes : nil
+        return table.type.defaultLength.map { table.keyBytes ?? $0 }
     }
 
     /// No rules.

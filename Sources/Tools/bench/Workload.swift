@@ -110,9 +110,9 @@ struct Workload {
         Workload(name: "h2-16k", isEncrypted: true, path: "/16k", connections: 10, usesHTTP2: true),
         Workload(name: "h2-h2", connections: 10, usesHTTP2: true),
         Workload(name: "latency", kind: .paced, connections: 20, limit: 1.1),
-        // About half of what the proxy can serve, where any batching of events would show as latency.
-        Workload(name: "latency-c20", kind: .paced, connections: 20, rate: 16_000),
-        Workload(name: "latency-c50", kind: .paced, connections: 50, rate: 16_000),
+        // About half of what the proxy can serve.
+        Workload(name: "latency-c20", kind: .paced, connections: 20, rate: 16_000, limit: 1.1),
+        Workload(name: "latency-c50", kind: .paced, connections: 50, rate: 16_000, limit: 1.1),
         Workload(name: "idle", kind: .idle, connections: 9000),
         Workload(name: "tls-idle", kind: .idle, isEncrypted: true, connections: 9000, limit: 1),
     ]

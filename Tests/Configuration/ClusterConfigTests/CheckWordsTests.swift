@@ -119,7 +119,7 @@ struct CheckWordsTests {
         (["tcp-check=send \\xff"], "tcp-check has the invalid escape \"\\xff\""),
         (["tcp-check=send a", "redis-check="], "tcp-check and redis-check are mutually exclusive"),
         (["mysql-check=user u pre-41"], "mysql-check cannot be"), (["pgsql-check="], "pgsql-check cannot be \"\""),
-        (["mode=http", "head-size=1"], "head-size cannot be \"1\"; use a number from 1024 to 524288"),
+        (["mode=http", "head-size=1"], "head-size cannot be \"1\"; use a number from 1024 to 1048576"),
         (["passive-check-factor=0"], "passive-check-factor cannot be \"0\"; use a number from 1 to 100"),
         (["smtpchk="], "listener option \"smtpchk\" is not supported"),
     ])

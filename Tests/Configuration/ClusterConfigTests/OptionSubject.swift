@@ -99,7 +99,8 @@ struct OptionSubject<Model: Codable & Hashable & Sendable>: Sendable {
         let own = listed(option.name) ?? max(3, option.level)
         #expect(option.level == own && own <= ProtocolLevel.newest)
         let expected = listed("\(setting.name)=\(setting.value)") ?? own
-        if option.laterSyntax?.level ?? 0 > 2, whole.level == option.laterSyntax?.level { return }
+        let isListed = listed("\(setting.name)=\(setting.value)") != nil
+        if !isListed, option.laterSyntax.contains(where: { $0.level > 2 && $0.level == whole.level }) { return }
         #expect(whole.level == max(floor, expected), "protocol level: \(setting)")
     }
 

@@ -58,6 +58,7 @@ SCENARIOS: list[Scenario] = [
     Scenario("send-proxy-clear", "", f"check send-proxy {TLS} no-check-ssl", lambda peer: peer.proxy_header().stay()),
     Scenario("http-linger", "option httpchk;http-check connect linger", "check", answer),
     Scenario("http", "option httpchk", "check", answer),
+    Scenario("http-send-state", "option httpchk;http-check send-state", "check weight 3", answer),
     Scenario("http-get", "option httpchk GET /health", "check", answer),
     Scenario("http-host", "option httpchk;http-check send meth GET ver HTTP/1.1 hdr Host a.test", "check", answer),
     Scenario(

@@ -47,6 +47,20 @@ struct HTTP2HabitTests {
     }
 
     @Test
+    func `A buffered request waits for its body, unless its client waits for 100`() throws {
+        let rig: HTTP2Rig = try HTTP2Rig { $0.buffersRequests = true }
+        let client: HTTP2Peer = try rig.connect()
+        let fields = HTTP2Peer.pseudo("/early", "PUT") + [("content-length", "4")]
+        let held: Int = try client.open(fields, ends: false)
+        try client.send("ab", on: held, ends: false)
+        let expecting: Int = try client.open(fields + [("expect", "100-continue")], ends: false)
+        #expect(try client.next(.headers).stream == expecting)
+        #expect(try rig.proxy.listener().requests == 1)
+        try client.send("cd", on: held, ends: true)
+        #expect(try client.message(held).text == "large")
+    }
+
+    @Test
     func `A refused upload that ends short gets another frame`() throws {
         let rig: HTTP2Rig = try HTTP2Rig()
         let client: HTTP2Peer = try rig.connect()

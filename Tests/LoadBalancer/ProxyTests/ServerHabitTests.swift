@@ -145,11 +145,19 @@ struct ServerHabitTests {
         withExtendedLifetime((origin, rig)) {}
     }
 
+    @Test(arguments: [(1000, 200), (1030, 431)])
+    func `A head may have up to 1024 fields`(count: Int, status: Int) throws {
+        let origin = try Origin("s")
+        let rig = try SingleServerRig(origin.endpoint) { $0.headFields = 1024 }
+        #expect(try rig.connect().get("/", (0..<count).map { "A\($0): b\r\n" }.joined()).status == status)
+        withExtendedLifetime((origin, rig)) {}
+    }
+
     @Test
     func `The largest heads pass in both directions`() throws {
         let origin = try Origin("s")
-        let rig = try SingleServerRig(origin.endpoint) { $0.headSize = 524_288 }
-        let value = String(repeating: "x", count: 200_000)
+        let rig = try SingleServerRig(origin.endpoint) { $0.headSize = 1_048_576 }
+        let value = String(repeating: "x", count: 500_000)
         let response = try rig.connect().get("/", "X-Set: A: \(value)\r\nX-Set: B: \(value)y\r\n")
         #expect(response.status == 200 && response["a"] == value && response["b"] == value + "y")
         withExtendedLifetime((origin, rig)) {}

@@ -28,7 +28,7 @@ enum UpgradePage {
             path needs protocol level 4.
             """
         )
-        let levels = Set(tables.flatMap(\.1).flatMap { [$0.level, $0.laterSyntax?.level ?? 0] })
+        let levels = Set(tables.flatMap(\.1).flatMap { [$0.level] + $0.laterSyntax.map(\.level) })
         for level in levels.filter({ $0 > oldest }).sorted() {
             page.heading("Protocol level \(level)")
             let rows = tables.map { [$0, $1.compactMap { entry($0, at: level) }.joined(separator: ", ")] }
@@ -39,6 +39,6 @@ enum UpgradePage {
 
     private static func entry(_ option: OptionDescription, at level: UInt8) -> String? {
         if option.level == level { return "`\(option.name)`" }
-        return option.laterSyntax.flatMap { $0.level == level ? "`\(option.name)` (\($0.text))" : nil }
+        return option.laterSyntax.first { $0.level == level }.map { "`\(option.name)` (\($0.text))" }
     }
 }

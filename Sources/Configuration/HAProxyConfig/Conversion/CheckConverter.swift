@@ -12,6 +12,9 @@ struct CheckConverter {
         "send": 1, "string": 1, "rstring": 1, "body": 1, "uri": 1, "hdr": 2,
     ]
 
+    /// Rules that set an option, and are no step of the check.
+    private static let switches: Set<String> = ["disable-on-404", "send-state"]
+
     /// A TLS 1.2 ClientHello with a random value of zeros, six common ciphers and no extensions (RFC 5246 §7.4.1.2).
     private static let clientHello: String =
         "1603010037010000330303" + String(repeating: "00", count: 32) + "00000cc02fc02bc030c02c009c002f0100"
@@ -70,8 +73,8 @@ struct CheckConverter {
             }
             return []
         }
-        let hasOwn: Bool = !option.isInherited || all.contains { !$0.isInherited && $0.value != "disable-on-404" }
-        return all.filter { $0.value == "disable-on-404" || !$0.isInherited || !hasOwn }
+        let hasOwn: Bool = !option.isInherited || all.contains { !$0.isInherited && !Self.switches.contains($0.value) }
+        return all.filter { Self.switches.contains($0.value) || !$0.isInherited || !hasOwn }
             .filter { $0.value != "comment" }
     }
 
@@ -91,8 +94,10 @@ struct CheckConverter {
             let opens: Bool = step.value == "connect" || step.value == "send"
             if opens, !seen.isDisjoint(with: ["send", "expect", step.value]) { isLaterRequest = true }
             seen.insert(step.value)
-            if isLaterRequest, step.value != "disable-on-404" {
+            if isLaterRequest, !Self.switches.contains(step.value) {
                 draft.report.add(.missing, step, "a check has only one request")
+            } else if step.value == "send-state", !draft.hasLevel7 {
+                draft.report.add(.missing, step, .needsLevel(7))
             } else if step.value == "connect" {
                 convertConnect(step)
             } else {
@@ -136,14 +141,7 @@ struct CheckConverter {
         if name != "connection" { return name != "content-length" && name != "transfer-encoding" }
         // The check sends this one itself.
         if header.value.lowercased() == "close", check.version == .http11 { return false }
-        if !draft.hasLevel7 {
-            draft.report.add(
-                .warning,
-                option,
-                "the check's Connection header needs protocol level 7",
-                "upgrade every node"
-            )
-        }
+        if !draft.hasLevel7 { draft.report.add(.warning, option, .needsLevel(7, "the check's Connection header")) }
         return draft.hasLevel7
     }
 

@@ -68,7 +68,7 @@ struct PersistenceConverter {
             } else if draft.hasLevel7 {
                 draft.report.add(.missing, rule, "stick on dst cannot be combined with other stick rules")
             } else {
-                draft.report.add(.missing, rule, "it needs protocol level 7", "upgrade every node")
+                draft.report.add(.missing, rule, .needsLevel(7))
             }
         }
     }
@@ -79,10 +79,9 @@ struct PersistenceConverter {
         while let word: String = rest.popFirst() {
             let value: String = word == "nopurge" ? "" : rest.popFirst() ?? ""
             switch word {
-            case "type" where value == "string" || value == "binary":
-                length = length ?? CounterTableSettings.defaultKeyBytes
+            case "type": length = length ?? CounterTableSettings.KeyType(rawValue: value)?.defaultLength
             case "len": length = Int(value).map { min(max($0, 1), RuleLimits.counterKeyBytes.upperBound) }
-            case "type", "peers", "srvkey": break
+            case "peers", "srvkey": break
             case "store" where hasCounters || ["server_id", "server_key", "server_name"].contains(value): break
             case "size": convert(size: value, of: table)
             case "expire": convert(expiry: value, of: table)

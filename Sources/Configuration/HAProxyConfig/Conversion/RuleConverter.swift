@@ -95,11 +95,14 @@ struct RuleConverter {
         case "tarpit":
             let hasStatus: Bool = rule.words.contains("deny_status") || rule.words.contains("status")
             substitute(["deny"] + (hasStatus ? [] : ["deny_status", "500"]) + rule.words.dropFirst(2), for: rule, list)
+        case "set-priority-class" where !draft.context.topology.hasQueue(behind: draft.index),
+            "set-priority-offset" where !draft.context.topology.hasQueue(behind: draft.index):
+            draft.report.add(.note, rule, "no server has a maxconn, so no request waits in a queue")
         default:
             if OldSpellings.deletesByValue(rule) {
                 draft.report.add(.missing, rule, "if one \(rule[2]) header matches, all of that name are removed")
             }
-            guard let problem: Explanation = keep(rule.arguments, in: list) else { return true }
+            guard let problem: Explanation = keep(rule, in: list) else { return true }
             if !removesHeader(insteadOf: rule, problem) { draft.drop(rule, problem) }
         }
         return false
@@ -144,7 +147,10 @@ struct RuleConverter {
     private mutating func convertRoutes() {
         let renamed: [String: String] = draft.context.topology.renamed
         let routes: [Directive] = draft.take(["use_backend"])
-        if let fallback: Directive = draft.takeLast("default_backend") {
+        let fallback: Directive? = draft.takeLast("default_backend")
+        if let fallback, draft.context.topology.hasUselessDefault(draft.index) {
+            draft.report.add(.note, fallback, "a use_backend without a condition takes all clients")
+        } else if let fallback {
             rules.defaultBackend = renamed[fallback.value] ?? fallback.value
             draft.origins["default_backend"] = fallback
             if !draft.proxy["server"].isEmpty {
@@ -287,7 +293,17 @@ struct RuleConverter {
     }
 
     private mutating func keepOrDrop(_ rule: Directive, _ list: List) {
-        if let problem: Explanation = keep(rule.arguments, in: list) { draft.drop(rule, problem) }
+        if let problem: Explanation = keep(rule, in: list) { draft.drop(rule, problem) }
+    }
+
+    /// Appends a rule as HAProxy reads it, or returns why it cannot be used.
+    private mutating func keep(_ rule: Directive, in list: List) -> Explanation? {
+        guard let problem: Explanation = keep(rule.arguments, in: list) else { return nil }
+        guard let words: [String] = OldSpellings.withoutStrayPercent(rule), keep(words, in: list) == nil else {
+            return problem
+        }
+        draft.report.add(.warning, rule, "HAProxy drops a % that begins no tag", "write %% for a percent sign")
+        return nil
     }
 
     /// Appends a line to a list, or returns why it cannot be used.
@@ -295,7 +311,7 @@ struct RuleConverter {
         if draft.context.host.protocolLevel < 6, list != \.acls,
             words.dropFirst(list == \.tcpRequest ? 1 : 0).first == "set-src"
         {
-            return Explanation("set-src needs protocol level 6", "upgrade every node")
+            return .needsLevel(6, "set-src")
         }
         var trial: ListenerRules = ListenerRules()
         let condition: ArraySlice<String> = list == \.acls ? [] : words.drop { $0 != "if" && $0 != "unless" }
@@ -325,9 +341,7 @@ struct RuleConverter {
     private func check(_ trial: ListenerRules) -> Result<RuleReferences, Explanation> {
         do throws(RuleProblems) {
             let parsed: ParsedRules = try trial.parse(isHTTP: draft.isHTTP)
-            if parsed.references.needsLevel7, !draft.hasLevel7 {
-                return .failure(Explanation("it needs protocol level 7", "upgrade every node"))
-            }
+            if parsed.references.needsLevel7, !draft.hasLevel7 { return .failure(.needsLevel(7)) }
             let lists: [UserList] = draft.context.userLists.lists
             for name in parsed.references.userLists where !lists.contains(where: { $0.name == name }) {
                 return .failure(Explanation("there is no userlist \(name)", "import all of HAProxy's files together"))

@@ -58,8 +58,8 @@ struct ServerConverter {
                 if server.host != nil, own.count > 1 { server.addressSlot = others.count + 1 }
                 if let other: String = others.first, server.addressSlot == nil {
                     guard draft.hasLevel7 else {
-                        let reason: String = "it has the address of server \(other), which needs protocol level 7"
-                        draft.report.add(.missing, directive, reason, "upgrade every node")
+                        let subject: String = "it has the address of server \(other), which"
+                        draft.report.add(.missing, directive, .needsLevel(7, subject))
                         break
                     }
                     server.sharesAddress = true

@@ -6,6 +6,8 @@ import RuleLanguage
 
 /// Converts the plain settings of a proxy, and writes HAProxy's defaults out where Haven's differ.
 struct SettingConverter {
+    private static let perListener: String = "it limits each listener, and no longer all of them together"
+
     let draft: ProxyDraft
 
     func convert() {
@@ -15,6 +17,7 @@ struct SettingConverter {
         _ = draft.take(["enabled", "disabled"])
         convertKeepAlive()
         convertConnectionMode()
+        convertBuffering()
         if draft.proxy.isFrontend { convertClientSide() }
         if draft.proxy.isBackend { convertServerSide() }
         // HAProxy reads these from the backend only for a TCP frontend, where `requestTimeout` finds them.
@@ -37,23 +40,70 @@ struct SettingConverter {
             draft.set("maxconn", lowest.value, from: lowest)
         }
         if let total: Directive = draft.global("maxconn") {
-            draft.report.add(.note, total, "it limits each listener, and no longer all of them together")
+            draft.report.add(.note, total, Self.perListener)
         }
-        if let rate: Directive = draft.takeLast("rate-limit"), rate[2] != "0" {
-            draft.set("rate-limit-sessions", rate[2], from: rate)
-        }
+        convertRates()
         guard draft.isHTTP else { return }
         if let size: Directive = draft.global("tune.bufsize") {
             let kilobytes: Int32? = size.value.lowercased().hasSuffix("k") ? Int32(size.value.dropLast()) : nil
-            draft.set("head-size", kilobytes.map { "\(Int($0) * 1024)" } ?? size.value, from: size)
+            setHeadLimit("head-size", kilobytes.map { "\(Int($0) * 1024)" } ?? size.value, below7: 524_288, size)
         }
         if let fields: Directive = draft.global("tune.http.maxhdr") {
             // HAProxy counts the first line too.
-            draft.set("head-fields", Int32(fields.value).map { "\(Int($0) - 1)" } ?? fields.value, from: fields)
+            setHeadLimit(
+                "head-fields",
+                Int32(fields.value).map { "\(Int($0) - 1)" } ?? fields.value,
+                below7: 250,
+                fields
+            )
         }
         if let streams: Directive = draft.global("tune.h2.max-concurrent-streams") {
             draft.set("h2-max-concurrent-streams", streams.value, from: streams)
         }
+    }
+
+    private func setHeadLimit(_ name: String, _ value: String, below7 limit: Int, _ line: Directive) {
+        let isTooHigh: Bool = !draft.hasLevel7 && Int(value) ?? 0 > limit
+        if isTooHigh { draft.report.add(.missing, line, .needsLevel(7, "a \(name) above \(limit)")) }
+        draft.set(name, isTooHigh ? "\(limit)" : value, from: line)
+    }
+
+    private func convertRates() {
+        let totals: [Directive] = ["maxconnrate", "maxsessrate"].compactMap(draft.global)
+        for total in totals { draft.report.add(.note, total, Self.perListener) }
+        let rates: [(text: String, line: Directive)] = (totals + [draft.takeLast("rate-limit")].compactMap(\.self))
+            .map { ($0.words.last ?? "", $0) }.filter { $0.text != "0" }
+        guard let lowest = rates.min(by: { Int($0.text) ?? 0 < Int($1.text) ?? 0 }) else { return }
+        draft.set("rate-limit-sessions", lowest.text, from: lowest.line)
+    }
+
+    /// The proxy waits for a body before it knows the pool, so only a listener can have the option.
+    private func convertBuffering() {
+        let keyword: String = "option http-buffer-request"
+        let topology: Topology = draft.context.topology
+        func line(of index: Int) -> Directive? {
+            topology.proxies[index][keyword].last.flatMap { $0.isNegated ? nil : $0 }
+        }
+        func effectiveLine(of frontend: Int) -> Directive? {
+            let targets: [Int] = topology.targets[frontend]
+            let isInAllPools: Bool =
+                !topology.proxies[frontend].isBackend && targets.allSatisfy { line(of: $0) != nil }
+            return line(of: frontend) ?? (isInAllPools ? targets.first.flatMap(line) : nil)
+        }
+        if let own: Directive = draft.takeLast(keyword),
+            topology.sources[draft.index].contains(where: { effectiveLine(of: $0) == nil })
+        {
+            draft.report.add(.missing, own, "Haven buffers all requests of a frontend or none", "move it there")
+        }
+        guard draft.proxy.isFrontend, draft.isHTTP, let option: Directive = effectiveLine(of: draft.index) else {
+            return
+        }
+        setAtLevel7(option)
+    }
+
+    private func setAtLevel7(_ option: Directive) {
+        guard draft.hasLevel7 else { return draft.report.add(.missing, option, .needsLevel(7)) }
+        draft.set(option[1], "true", from: option)
     }
 
     private func convertServerSide() {
@@ -77,6 +127,7 @@ struct SettingConverter {
         if let option: Directive = draft.takeLast("option prefer-last-server") {
             draft.set(option[1], "true", from: option)
         }
+        if let option: Directive = draft.takeLast("option http-pretend-keepalive") { setAtLevel7(option) }
         if let reuse: Directive = draft.takeLast("http-reuse") { draft.set("http-reuse", reuse.value, from: reuse) }
         // Even without its option, HAProxy accepts the responses that this switch is about.
         draft.listener.acceptsInvalidResponses = true
@@ -155,9 +206,7 @@ struct SettingConverter {
         guard draft.isHTTP || line.value == "hash" else {
             return draft.report.add(.warning, line, "HAProxy uses roundrobin in TCP mode", "add mode http")
         }
-        guard draft.hasLevel7 else {
-            return draft.report.add(.missing, line, "it needs protocol level 7", "upgrade every node")
-        }
+        guard draft.hasLevel7 else { return draft.report.add(.missing, line, .needsLevel(7)) }
         draft.balanceHash = (key, line)
         if hasArguments { draft.report.add(.missing, line, "the algorithm is kept without its arguments") }
     }

@@ -108,3 +108,23 @@ enum OldSpellings {
         !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
     }
 }
+
+extension OldSpellings {
+    /// The arguments without each `%` before punctuation; nil unless exactly one word before the condition has any.
+    static func withoutStrayPercent(_ rule: Directive) -> [String]? {
+        let action: [String] = rule.arguments.dropLast(rule.condition.count)
+        let cleaned: [String] = action.map { word in
+            var text: String = ""
+            var isAfterPercent: Bool = false
+            for character in word {
+                if isAfterPercent, !"%[{ \t".contains(character), !character.isLetter, !character.isNumber {
+                    text.removeLast()
+                }
+                text.append(character)
+                isAfterPercent = character == "%" && !isAfterPercent
+            }
+            return text
+        }
+        return zip(action, cleaned).count(where: !=) == 1 ? cleaned + rule.condition : nil
+    }
+}

@@ -19,7 +19,7 @@ enum ProxyKeywords {
             "timeout tunnel", "option allbackups", "option persist", "option redispatch", "option srvtcpka",
             "srvtcpka-cnt", "srvtcpka-idle", "srvtcpka-intvl", "option accept-invalid-http-response",
             "option abortonclose", "option prefer-last-server", "use-server", "force-persist", "ignore-persist",
-            "option forwarded",
+            "option forwarded", "option http-pretend-keepalive",
         ] + checks
     )
     static let httpOnly: Set<String> = [
@@ -82,7 +82,6 @@ enum ProxyKeywords {
         ),
         (.missing, Explanation("Haven refuses requests without delay"), ["timeout tarpit"]),
         (.missing, Explanation("Haven rejects malformed requests"), ["option accept-invalid-http-request"]),
-        (.missing, Explanation("Haven forwards a request body as it arrives"), ["option http-buffer-request"]),
         (.missing, Explanation("Haven has no external checks", "use agent-check"), ["external-check"]),
         (.missing, Explanation("the kernel chooses the source address"), ["source"]),
         (.missing, Explanation("Haven has no such persistence", "use cookie NAME prefix"), ["appsession"]),

@@ -52,7 +52,25 @@ struct Topology {
 
     /// The `use_backend` lines of a proxy, and the `default_backend` that counts.
     private func routes(of index: Int) -> [Directive] {
-        proxies[index]["use_backend"] + proxies[index]["default_backend"].suffix(1)
+        proxies[index]["use_backend"] + (hasUselessDefault(index) ? [] : proxies[index]["default_backend"].suffix(1))
+    }
+
+    /// Whether a `default_backend` in another mode, as shared defaults may name, is behind a route for all clients.
+    func hasUselessDefault(_ index: Int) -> Bool {
+        guard let fallback: Int = proxies[index]["default_backend"].last.flatMap({ backends[$0.value] }) else {
+            return false
+        }
+        return proxies[index]["use_backend"].contains { route in
+            route.words.count == 2 && backends[route.value].map { proxies[$0].mode != proxies[fallback].mode } == true
+        }
+    }
+
+    /// Whether requests of a proxy can wait for a server's `maxconn`.
+    func hasQueue(behind index: Int) -> Bool {
+        ([index] + targets[index]).contains { pool in
+            ["server", "server-template", "default-server"].flatMap { proxies[pool][$0] }
+                .contains { $0.words.contains("maxconn") || $0.words.contains("minconn") }
+        }
     }
 
     /// Backends come first: a frontend can be renamed without touching any rule or map.

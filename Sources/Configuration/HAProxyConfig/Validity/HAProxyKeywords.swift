@@ -8,7 +8,7 @@ public enum HAProxyKeywords {
             ssl-default-bind-curves=w. ssl-default-bind-options=w ssl-default-server-ciphers=w.
             ssl-default-server-ciphersuites=w. ssl-default-server-curves=w. ssl-default-server-options=w
             ssl-server-verify=(none|required). stats~socket=w tune.bufsize=w. tune.h2.max-concurrent-streams
-            tune.http.maxhdr=w. unix-bind unsetenv=w
+            tune.http.maxhdr=w. unix-bind unsetenv=w maxconnrate=w. maxsessrate=w.
             """,
         harmless: """
             acme.scheduler=w anonkey=w busy-polling=. chroot=w. close-spread-time=t cluster-secret=w. cpu-map=w
@@ -63,7 +63,7 @@ public enum HAProxyKeywords {
             51degrees-use-predictive-graph default-path=w deviceatlas-json-file deviceatlas-log-level
             deviceatlas-properties-cookie deviceatlas-separator dns-accept-family=w h1-accept-payload-with-any-method=.
             h1-do-not-close-on-insecure-transfer-encoding=. harden.reject-privileged-ports.tcp=w http-err-codes=w
-            http-fail-codes=w issuers-chain-path=w lua-load=w lua-load-per-thread=w maxconnrate=w. maxsessrate=w.
+            http-fail-codes=w issuers-chain-path=w lua-load=w lua-load-per-thread=w
             maxsslconn=w. maxsslrate=w. module-load=w ocsp-update.mode pp2-never-send-local=. set-var=w set-var-fmt=w
             ssl-default-bind-client-sigalgs=w. ssl-default-bind-sigalgs=w. ssl-default-server-client-sigalgs=w.
             ssl-default-server-sigalgs=w. ssl-engine=w ssl-load-extra-files=w ssl-propquery=w ssl-provider=w
@@ -79,11 +79,12 @@ public enum HAProxyKeywords {
             capture~response=(header)w(len)w clitcpka-cnt=w clitcpka-idle=t clitcpka-intvl=t compression=w cookie=w
             default-server default_backend=w. disabled=. enabled=. errorfile=pw errorfiles=w filter=w fullconn=w.
             hash-type=(map-based|consistent) http-after-response=w http-check~connect http-check~disable-on-404=.
-            http-check~expect=ww http-check~send http-error=w http-request=w http-response=w
+            http-check~expect=ww http-check~send http-check~send-state=. http-error=w http-request=w http-response=w
             http-reuse=(never|safe|aggressive|always). ignore-persist=w log=w log-format=w. log-tag=w maxconn=w.
             mode=(tcp|http|health|log|spop|cli). monitor-uri=w. monitor~fail=w option~abortonclose=. option~allbackups=.
             option~clitcpka=. option~disable-h2-upgrade=. option~dontlog-normal=. option~dontlognull=. option~forwarded
-            option~forwardfor option~http-keep-alive=. option~http-server-close=. option~httpchk option~httpclose=.
+            option~forwardfor option~http-buffer-request=. option~http-pretend-keepalive=.
+            option~http-keep-alive=. option~http-server-close=. option~httpchk option~httpclose=.
             option~httplog option~httpslog option~ldap-check=. option~log-health-checks=. option~log-separate-errors=.
             option~mysql-check option~originalto option~persist=. option~pgsql-check option~prefer-last-server=.
             option~redis-check=. option~redispatch option~smtpchk option~srvtcpka=. option~ssl-hello-chk=.
@@ -111,11 +112,11 @@ public enum HAProxyKeywords {
             appsession dynamic-cookie-key=w email-alert~from email-alert~level=w email-alert~mailers
             email-alert~myhostname email-alert~to errorloc=pw errorloc302=pw errorloc303=pw external-check~command=w
             external-check~path=w. force-persist=w hash-balance-factor=w hash-preserve-affinity=w
-            http-check~send-state=. http-check~set-var=w http-check~set-var-fmt=w http-check~unset-var
+            http-check~set-var=w http-check~set-var-fmt=w http-check~unset-var
             http-send-name-header=w monitor-net option~accept-invalid-http-request=.
             option~accept-invalid-http-response=. option~checkcache=. option~external-check=.
-            option~http-buffer-request=. option~http-drop-request-trailers=. option~http-drop-response-trailers=.
-            option~http-pretend-keepalive=. option~http-restrict-req-hdr-names=w option~http-tunnel
+            option~http-drop-request-trailers=. option~http-drop-response-trailers=.
+            option~http-restrict-req-hdr-names=w option~http-tunnel
             option~http-use-proxy-header=. option~http_proxy option~independent-streams=. option~nolinger=.
             option~spop-check=. option~transparent=. persist~rdp-cookie quic-initial=w reqallow reqiallow reqipass
             reqisetbe reqitarpit reqpass reqsetbe reqtarpit source=w tcp-check~send-binary-lf=w tcp-check~send-lf=w

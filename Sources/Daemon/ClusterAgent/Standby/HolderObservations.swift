@@ -10,12 +10,19 @@ import StandbyChecks
 
 /// Observes the resources that run here for their standbys, once for each request however often it is repeated.
 final class HolderObservations {
+    private enum Progress {
+        case running
+        /// The checker's queue was full, so the peer's next try begins it.
+        case dropped
+        case ended(AdminResponse)
+    }
+
     /// One for each standby.
     private static let mostRemembered: Int = 32
 
     private let checker: StartChecker
-    /// The oldest first; a response is nil until the observation has ended.
-    private var requests: [(id: Random128, response: Locked<AdminResponse?>)] = []
+    /// The oldest first.
+    private var requests: [(id: Random128, progress: Locked<Progress>)] = []
 
     init(_ checker: StartChecker) { self.checker = checker }
 
@@ -28,31 +35,30 @@ final class HolderObservations {
         proxy: ProxySupervisor,
         reply: @escaping AdminReply
     ) {
-        if let known = requests.first(where: { $0.id == id }) {
-            if let response: AdminResponse = known.response.withLock({ $0 }) { reply(response) }
-            return
+        switch requests.first(where: { $0.id == id })?.progress.withLock({ $0 }) {
+        case .running?: return
+        case .ended(let response)?: return reply(response)
+        case .dropped?, nil: requests.removeAll { $0.id == id }
         }
         guard let job: StartJob = job() else {
             return reply(.failed(AdminFailure(.refused, "\(request.resource) is not running on this node")))
         }
-        let stored: Locked<AdminResponse?> = Locked(nil)
-        let clients: ListenerClients? = job.resource.virtualAddress.map { ListenerClients(of: $0, among: listeners) }
-        let observe: @Sendable (ExchangeReport?) -> Bool = { [checker] report in
+        let progress: Locked<Progress> = Locked(.running)
+        requests = requests.suffix(Self.mostRemembered - 1) + [(id, progress)]
+        let observe: @Sendable (ExchangeReport?) -> Void = { [checker] report in
             var job: StartJob = job
-            job.clients = clients?.addresses(in: report?.exchanges ?? []) ?? []
-            return checker.observe(job, for: request) { observation in
-                stored.withLock { $0 = .startObservation(observation) }
+            if let exchanges: [Exchange] = report?.exchanges, let address: IPAddress = job.resource.virtualAddress {
+                job.clients = ListenerClients(of: address, among: listeners).addresses(in: exchanges)
+            }
+            let isQueued: Bool = checker.observe(job, for: request) { observation in
+                progress.withLock { $0 = .ended(.startObservation(observation)) }
                 reply(.startObservation(observation))
             }
+            if !isQueued { progress.withLock { $0 = .dropped } }
         }
-        let question: ExchangeQuestion = ExchangeQuestion(query: ListenerClients.query) { report in
-            if observe(report) { return }
-            let response: AdminResponse = .failed(AdminFailure(.refused, "too many observations are waiting"))
-            stored.withLock { $0 = response }
-            reply(response)
+        let mayHaveClients: Bool = job.resource.virtualAddress != nil && !listeners.isEmpty
+        if !mayHaveClients || !proxy.ask(ExchangeQuestion(query: ListenerClients.query, answer: observe)) {
+            observe(nil)
         }
-        // Otherwise the peer's next try begins it.
-        guard clients?.listeners.isEmpty == false && proxy.ask(question) || observe(nil) else { return }
-        requests = requests.suffix(Self.mostRemembered - 1) + [(id, stored)]
     }
 }

@@ -151,9 +151,16 @@ struct CheckRunner: ~Copyable {
     var nextDeadline: Instant? { agenda.next }
 
     /// Starts and ends what is due.
-    mutating func tick(now: Instant, poller: inout Poller, into results: inout [Result]) {
+    ///
+    /// `state` gives a server's header for `http-check send-state`.
+    mutating func tick(
+        now: Instant,
+        state: (Int32) -> CheckHeader?,
+        poller: inout Poller,
+        into results: inout [Result]
+    ) {
         while let (at, key) = agenda.take(now: now) {
-            guard due(key) == at, let target = schedules[key]?.target else { continue }
+            guard due(key) == at, var target = schedules[key]?.target else { continue }
             if let probe = probes[key] {
                 // A burst of checks can outlast their short timeout, and a late loop is no fault of the server.
                 if key.kind == .silence, haven_poll_one(probe.descriptor, Int16(POLLOUT), 0) > 0 {
@@ -164,6 +171,10 @@ struct CheckRunner: ~Copyable {
             } else if closing[key] != nil {
                 endClosing(key)
             } else {
+                if case .http(var check) = target.recipe, check.sendsState == true, let header = state(key.server) {
+                    check.headers = (check.headers ?? []) + [header]
+                    target.recipe = .http(check)
+                }
                 start(key, target, now: key.kind == .silence ? Clock.monotonic() : now, poller: &poller, into: &results)
             }
         }

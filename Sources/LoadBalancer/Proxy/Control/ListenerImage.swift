@@ -209,6 +209,7 @@ extension FrontendEntry {
         inspectDelay = configuration.rules?.inspectDelay?.count ?? 0
         keepsClients = configuration.connectionMode != .close
         closesServers = configuration.connectionMode ?? .keepAlive != .keepAlive
+        buffersRequests = configuration.buffersRequests == true
         heads = configuration.headBounds
         streams = Int32(clamping: configuration.streamsPerConnection ?? Listener.defaultStreamsPerConnection)
         maxConnections = Int32(clamping: configuration.maxConnections)
@@ -226,6 +227,7 @@ extension PoolEntry {
         forwardsFor = configuration.mode == .http && configuration.forwardFor
         closesServers = configuration.connectionMode ?? .keepAlive != .keepAlive
         repairsResponses = configuration.acceptsInvalidResponses == true
+        pretendsKeepAlive = configuration.pretendsKeepAlive == true
         abortsOnClose = configuration.abortsOnClose == true
         prefersLastServer = configuration.prefersLastServer == true
         redispatches = configuration.redispatch

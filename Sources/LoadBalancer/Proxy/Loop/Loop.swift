@@ -21,7 +21,6 @@ struct Loop {
     let poller: SlotPoller
     var runQueue: RunQueue = RunQueue()
     var wheel: TimerWheel
-    var batching: EventBatching = EventBatching()
 
     var slab: Slab
     var transport: Transport
@@ -79,7 +78,7 @@ struct Loop {
         self.wakeUp = wakeUp
         self.lease = LeaseWatch(lease)
         poller = try SlotPoller(wakeUp: wakeUp)
-        now = Self.readClock() / 1000
+        now = Self.readClock()
         wheel = TimerWheel(now: now)
         transport = Transport(poller: poller, counters: counters.traffic)
         acceptor = Acceptor(loads: loads, counters: counters)
@@ -94,7 +93,6 @@ struct Loop {
     }
 
     mutating func run() {
-        haven_thread_use_exact_timers()
         while !mailbox.pointee.stop.load(ordering: .relaxed) {
             let count: Int = awaitEvents()
             takeTable()
@@ -113,19 +111,16 @@ struct Loop {
         destroy()
     }
 
-    /// Microseconds of the monotonic clock.
-    private static func readClock() -> Int64 { haven_clock(CLOCK_BOOTTIME) / 1000 }
+    /// Milliseconds of the monotonic clock.
+    private static func readClock() -> Int64 { haven_clock(CLOCK_BOOTTIME) / 1_000_000 }
 
     /// Waits for the events of the next iteration, sets its time, and returns their number.
     @inline(__always)
     private mutating func awaitEvents() -> Int {
         let end: Int64 = Self.readClock()
-        counters.traffic.noteIteration(from: now, to: end / 1000)
-        let pause: Int64 = runQueue.isEmpty ? batching.pause(at: end) : 0
-        if pause > 0 { haven_sleep_microseconds(pause) }
-        let count: Int = poller.wait(timeout: waitLimit(at: (end + pause) / 1000))
-        batching.beginIteration(at: Self.readClock())
-        now = batching.now / 1000
+        counters.traffic.noteIteration(from: now, to: end)
+        let count: Int = poller.wait(timeout: waitLimit(at: end))
+        now = Self.readClock()
         return count
     }
 

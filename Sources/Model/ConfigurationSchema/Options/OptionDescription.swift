@@ -12,8 +12,8 @@ public struct OptionDescription: Sendable {
     public var defaultText: String
     /// The lowest protocol level of a cluster that may set it.
     public var level: UInt8
-    /// A part of its syntax that needs a higher protocol level.
-    public var laterSyntax: (level: UInt8, text: String)?
+    /// The parts of its syntax that need a higher protocol level.
+    public var laterSyntax: [(level: UInt8, text: String)] = []
     /// The option that this one refines: this one is refused without it, and unset with it.
     public var parent: String?
     /// What else the option requires, such as `mode=http`.

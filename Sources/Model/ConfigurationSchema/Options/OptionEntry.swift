@@ -199,7 +199,7 @@ extension OptionEntry {
     /// Gates a part of the option's syntax at a higher protocol level.
     public func level(_ level: UInt8, for syntax: String, when applies: @escaping Predicate) -> OptionEntry {
         changed { entry in
-            entry.description.laterSyntax = (level, syntax)
+            entry.description.laterSyntax.append((level, syntax))
             entry.gates.append((level, applies))
         }
     }

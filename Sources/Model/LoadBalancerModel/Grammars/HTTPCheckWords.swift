@@ -53,7 +53,7 @@ enum HTTPCheckWords {
         }
     }
 
-    /// `send …`, `expect …` and `disable-on-404`, each as often as HAProxy allows it.
+    /// `send …`, `expect …`, `disable-on-404` and `send-state`, each as often as HAProxy allows it.
     static func setRules(_ text: String, of check: inout HTTPCheck) throws(WordProblem) {
         for words in try RuleWords.split("http-check", text) {
             var reader = RuleReader("http-check", words)
@@ -63,7 +63,8 @@ enum HTTPCheckWords {
                 let rule = try readExpectation(&reader)
                 check.expect.add(rule)
             case "disable-on-404": check.disableOn404 = true
-            case let word: throw reader.unknown(word ?? "", ["send", "expect", "disable-on-404"])
+            case "send-state": check.sendsState = true
+            case let word: throw reader.unknown(word ?? "", ["send", "expect", "disable-on-404", "send-state"])
             }
             try reader.finish()
         }
@@ -129,6 +130,7 @@ enum HTTPCheckWords {
             rules.append(["expect"] + (rule.isNegated ? ["!"] : []) + [kind, value])
         }
         if check.disableOn404 == true { rules.append(["disable-on-404"]) }
+        if check.sendsState == true { rules.append(["send-state"]) }
         return RuleWords.join(rules)
     }
 }

@@ -60,8 +60,7 @@ enum StickTableWords {
             guard given["nopurge"] == nil else {
                 throw WordProblem(name, "stick-table keyword \"nopurge\" requires store", remedy: "remove it")
             }
-            let isCut: Bool = type == .string || type == .binary
-            listener.changeRules { $0.stickKeyBytes = length ?? (isCut ? CounterTableSettings.defaultKeyBytes : nil) }
+            listener.changeRules { $0.stickKeyBytes = length ?? type.defaultLength }
             listener.stick = Stickiness(listener.stick?.key ?? .source, size: size, expire: expire)
             return
         }

@@ -59,7 +59,9 @@ enum ListenerCheckOptions {
             "http-check",
             .rules(
                 syntax: "'RULE[; RULE…]'",
-                examples: ["send hdr Accept text/plain body ping; expect ! string error", "disable-on-404"]
+                examples: [
+                    "send hdr Accept text/plain body ping; expect ! string error", "disable-on-404", "send-state",
+                ]
             ),
             default: "none",
             level: 2,
@@ -74,15 +76,21 @@ enum ListenerCheckOptions {
                   are examined.
                 - `disable-on-404`: after a 404, a server that is up takes only persistent clients (`stopping` in
                   `haven lb status`). For a server that is down, 404 is a failure.
+                - `send-state`: add HAProxy's header `X-Haproxy-Server-State`, with the server's state and load on the
+                  checking node.
 
                 Text takes HAProxy's quotes and the escapes `\\r \\n \\t \\xHH`; spaces need quotes or a backslash.
                 Regular expressions run in linear time and support `. [ ] ( ) | * + ? {n,m} ^ $ \\d \\w \\s` and a
                 leading `(?i)`, but no back-references or look-around.
                 """,
-            isSet: { $0.headers != nil || $0.body != nil || $0.expect != nil || $0.disableOn404 != nil },
+            isSet: {
+                $0.headers != nil || $0.body != nil || $0.expect != nil || $0.disableOn404 != nil
+                    || $0.sendsState != nil
+            },
             parse: { setting, _, check throws(WordProblem) in try HTTPCheckWords.setRules(setting.value, of: &check) },
             render: HTTPCheckWords.rules
         )
+        .level(7, for: "`send-state`") { $0.sendsState != nil }
         .refining("httpchk"),
     ]
 

@@ -33,6 +33,33 @@ package enum ListenerConnectionOptions {
         )
         .requiring(.httpMode),
         .optional(
+            "http-pretend-keepalive",
+            \.pretendsKeepAlive,
+            .boolean,
+            default: .omitted(false),
+            level: 7,
+            help: """
+                Do not send `Connection: close` to a server whose connection `http-connection` closes.
+                Some servers would otherwise end their responses by closing, without a length. The setting of the chosen
+                pool counts.
+                """
+        )
+        .requiring(.httpMode),
+        .optional(
+            "http-buffer-request",
+            \.buffersRequests,
+            .boolean,
+            default: .omitted(false),
+            level: 7,
+            help: """
+                Wait for a request's body before running rules and choosing a server.
+                A slow upload then occupies no server. The wait ends when the request is complete or has 16 KiB, and
+                `timeout-http-request` limits it. The proxy answers `Expect: 100-continue` itself, except over HTTP/2,
+                where such a request does not wait. The setting of the listener that accepts the client counts.
+                """
+        )
+        .requiring(.httpMode),
+        .optional(
             "accept-invalid-http-response",
             \.acceptsInvalidResponses,
             .boolean,

@@ -307,7 +307,7 @@ enum ListenerOptions {
         .optional(
             "head-size",
             \.headSize,
-            .integer(1024...524_288),
+            .integer(1024...1_048_576),
             default: .value(16_384),
             level: 2,
             help: """
@@ -317,11 +317,12 @@ enum ListenerOptions {
                 """
         )
         .level(3, for: "more than 65536") { $0.headSize ?? 0 > 65_536 }
+        .level(7, for: "more than 524288") { $0.headSize ?? 0 > 524_288 }
         .requiring(.httpMode),
         .optional(
             "head-fields",
             \.headFields,
-            .integer(10...250),
+            .integer(10...1024),
             default: .value(100),
             level: 2,
             help: """
@@ -329,6 +330,7 @@ enum ListenerOptions {
                 A request with more gets 431, and a response with more becomes 502.
                 """
         )
+        .level(7, for: "more than 250") { $0.headFields ?? 0 > 250 }
         .requiring(.httpMode),
     ]
 

@@ -49,7 +49,7 @@ enum ServerOptions {
             Up to \(mostNameServers) are asked in turn, by default on port 53. Neither `/etc/hosts` nor a search domain applies.
             """
     )
-    .requiring(OptionCondition("a host name as the address") { $0.host != nil })
+    .requiring(.hostName)
 
     static let addressing: [OptionEntry<Server>] = [
         .optional(
@@ -60,7 +60,7 @@ enum ServerOptions {
             level: 5,
             help: "The address family to use if the server's host name has both."
         )
-        .requiring(OptionCondition("a host name as the address") { $0.host != nil }),
+        .requiring(.hostName),
         .optional(
             "resolve-slot",
             \.addressSlot,
@@ -73,7 +73,7 @@ enum ServerOptions {
                 while the name has too few.
                 """
         )
-        .requiring(OptionCondition("a host name as the address") { $0.host != nil }),
+        .requiring(.hostName),
         .optional(
             "resolve-interval",
             \.resolveInterval,
@@ -85,7 +85,7 @@ enum ServerOptions {
                 While the server is down or refuses connections, it is also resolved every second.
                 """
         )
-        .requiring(OptionCondition("a host name as the address") { $0.host != nil }),
+        .requiring(.hostName),
         .optional(
             "shared-address",
             \.sharesAddress,
@@ -272,4 +272,10 @@ enum ServerOptions {
         "source": "remove it",
         "redir": "remove it",
     ]
+}
+
+extension OptionCondition<Server> {
+    fileprivate static var hostName: OptionCondition {
+        OptionCondition("a host name as the address") { $0.host != nil }
+    }
 }

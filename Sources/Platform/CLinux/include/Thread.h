@@ -36,13 +36,4 @@ static inline long haven_thread_use_short_slices(void) {
     return syscall(SYS_sched_setattr, 0, &attributes, 0) < 0 ? -(long)errno : 0;
 }
 
-/* Ends the calling thread's sleeps within 1 us of their time; by default they may last 50 us longer. */
-static inline void haven_thread_use_exact_timers(void) { prctl(PR_SET_TIMERSLACK, 1000, 0, 0, 0); }
-
-/* Sleeps for less than a second, or until a signal arrives. */
-static inline void haven_sleep_microseconds(int64_t microseconds) {
-    struct timespec time = {0, microseconds * 1000};
-    nanosleep(&time, NULL);
-}
-
 #endif

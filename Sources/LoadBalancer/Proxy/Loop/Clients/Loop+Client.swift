@@ -45,6 +45,8 @@ extension Loop {
 
     /// Reads until a head is complete or the socket is drained.
     mutating func readRequest(_ client: SlotPointer) {
+        // The 100 response to a buffered request.
+        if !client.pointee.output.isEmpty { _ = transport.flush(client) }
         if !client.pointee.input.isEmpty, !client.has(.headStarted) {
             // A pipelined request.
             guard let base = client.pointee.input.base else { return }
@@ -68,7 +70,7 @@ extension Loop {
             if held > 0 {
                 client.pointee.input.end += Int32(count)
                 // Only a line end can complete the head, so a trickle causes no repeated parsing.
-                if count < wanted, memchr(target + held, 0x0A, count) == nil { continue }
+                if count < wanted, !mayAwaitBody(client, held), memchr(target + held, 0x0A, count) == nil { continue }
             }
             if parseRequest(client, target, held + count, isBuffered: held > 0) { return }
         }
@@ -77,7 +79,11 @@ extension Loop {
         poller.registerInput(client)
     }
 
-    /// Returns false if the head is incomplete.
+    private mutating func mayAwaitBody(_ client: SlotPointer, _ held: Int) -> Bool {
+        routes.frontend(of: client).pointee.buffersRequests && held < ProxyLimits.bufferedRequestBytes
+    }
+
+    /// Returns false if the head is incomplete, or the body of a request that is buffered.
     private mutating func parseRequest(
         _ client: SlotPointer,
         _ base: BytePointer,
@@ -88,17 +94,28 @@ extension Loop {
         let bytes: ByteView = ByteView(start: base, count: count)
         switch heads.request.read(bytes.span, within: frontend.pointee.heads) {
         case .incomplete:
-            // The first head is timed from the start of the connection.
-            if !client.has(.headStarted), client.has(.reused) { wheel.set(client, now + frontend.pointee.request) }
-            if !client.has(.headStarted) { client.pointee.headBegan = now }
-            client.set(.headStarted)
+            beginHead(client)
             if !isBuffered { transport.keepInput(client, base, count) }
             return false
         case .refused(.version) where client.beginsHTTP2(with: bytes): switchToHTTP2(client, base, count)
         case .refused(let fault): answer(openStream(client), AnswerReason(fault))
-        case .complete(let end): startRequest(client, Message(base: base, count: count, headCount: end))
+        case .complete(let end):
+            let request: Message = Message(base: base, count: count, headCount: end)
+            if frontend.pointee.buffersRequests, awaitsBody(client, request) {
+                beginHead(client)
+                return false
+            }
+            startRequest(client, request)
         }
         return true
+    }
+
+    /// Starts `timeout-http-request`; the first request is timed from the start of the connection.
+    private mutating func beginHead(_ client: SlotPointer) {
+        guard !client.has(.headStarted) else { return }
+        if client.has(.reused) { wheel.set(client, now + routes.frontend(of: client).pointee.request) }
+        client.pointee.headBegan = now
+        client.set(.headStarted)
     }
 
     /// Keeps the bytes behind a request for the next one.

@@ -161,7 +161,7 @@ extension Loop {
     mutating func readChannelRequest(_ client: SlotPointer) {
         guard let channel: ChannelPointer = client.channel else { return }
         let frontend: FrontendPointer = routes.frontend(of: client)
-        guard channel.hasRequestHead else {
+        guard channel.hasRequestHead, !frontend.pointee.buffersRequests || !awaitsBody(channel) else {
             return wheel.set(client, client.pointee.started + frontend.pointee.request)
         }
         let base: BytePointer = transport.readArea

@@ -76,11 +76,7 @@ final class ClientFacts: RuleHost {
         subject.flatMap { $0.routes.book?.serverNames[$0.server] }.map { Array($0.utf8) }
     }
 
-    var hostName: [UInt8] {
-        var names: utsname = utsname()
-        uname(&names)
-        return withUnsafeBytes(of: &names.nodename) { Array($0.prefix { $0 != 0 }) }
-    }
+    var hostName: [UInt8] { HostName.current }
 
     var wallClock: Int64 { haven_clock(CLOCK_REALTIME) / 1_000_000 }
 

@@ -114,7 +114,6 @@ extension Loop {
     mutating func activate(_ upstream: SlotPointer, for stream: StreamPointer) {
         upstream.pointee.activate()
         stream.pointee.notes.noteConnected(now)
-        stream.pointee.sentAt = batching.now
         if stream.has(.logged) { captureSource(stream, upstream) }
         counters.add(.requests, server: upstream.pointee.server)
         guard stream.has(.unproven) else { return }

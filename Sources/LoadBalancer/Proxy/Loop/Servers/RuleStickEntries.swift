@@ -26,15 +26,10 @@ struct RuleStickEntries {
         let pool: PoolPointer = routes.pool(of: stream)
         for key in keys.matched {
             let found: StickTable.Finding = table.pointee.find(StickKey(bits: key), now: now)
-            guard found.server != StickServer.none, !found.isOver else { continue }
-            for row in 0..<Int(pool.pointee.rowCount) where row != avoided {
-                let number: Int32 = routes.serverNumber(pool, row: row)
-                guard routes.server(number).pointee.name == found.server, routes.server(number).pointee.isUsable
-                else { continue }
-                stream.pointee.server = number
-                stream.set(.stuck)
-                return true
-            }
+            guard let number: Int32 = routes.usableServer(found, in: pool, avoiding: avoided) else { continue }
+            stream.pointee.server = number
+            stream.set(.stuck)
+            return true
         }
         return false
     }

@@ -27,17 +27,8 @@ struct StickEntry {
 
     /// The number of the server that the entry names; nil if another one must be picked.
     func usableServer(_ found: StickTable.Finding, avoiding avoided: Int) -> Int32? {
-        guard found.server != StickServer.none, !found.isOver else { return nil }
-        let pool: PoolPointer = routes.pool(of: stream)
-        for row in 0..<Int(pool.pointee.rowCount) {
-            let number: Int32 = routes.serverNumber(pool, row: row)
-            guard routes.server(number).pointee.name == found.server else { continue }
-            // If another loop chose by a newer table, this loop's view of the server is out of date.
-            guard found.decided > routes.serial || routes.server(number).pointee.isUsable else { return nil }
-            // One client's failed attempt never moves all clients.
-            return row == avoided && !isShared ? nil : number
-        }
-        return nil
+        // One client's failed attempt never moves all clients.
+        routes.usableServer(found, in: routes.pool(of: stream), avoiding: isShared ? -1 : avoided)
     }
 
     /// Stores the stream's server; false if another loop changed the entry first.
@@ -73,5 +64,20 @@ struct StickEntry {
         guard isShared else { return false }
         let current: UInt64 = find().server
         return current != StickServer.none && current != serverName
+    }
+}
+
+extension Routes {
+    /// The number of the server that a stick table entry names, unless it is unusable or in row `avoided`.
+    func usableServer(_ found: StickTable.Finding, in pool: PoolPointer, avoiding avoided: Int) -> Int32? {
+        guard found.server != StickServer.none, !found.isOver else { return nil }
+        for row in 0..<Int(pool.pointee.rowCount) {
+            let number: Int32 = serverNumber(pool, row: row)
+            guard server(number).pointee.name == found.server else { continue }
+            // If another loop chose by a newer table, this loop's view of the server is out of date.
+            let isUsable: Bool = found.decided > serial || server(number).pointee.isUsable
+            return isUsable && row != avoided ? number : nil
+        }
+        return nil
     }
 }

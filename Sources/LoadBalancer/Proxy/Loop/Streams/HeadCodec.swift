@@ -49,7 +49,7 @@ struct HeadCodec {
                 forwardedFor: address.span,
                 forwardsEncryption: forwardsEncryption
             )
-            edits.closesConnection = routes.closesUpstream(stream)
+            edits.closesConnection = routes.closesUpstream(stream) && !pool.pointee.pretendsKeepAlive
             request.write(head.span, edits: edits, into: &writer)
         }
         if writer.overflowed { return nil }

@@ -6,9 +6,7 @@ extension Loop {
         switch stream.pointee.phase {
         case .forwarding, .responding: relayForClient(stream)
         case .queued, .connecting, .paused: serveWaiting(stream)
-        case .tunnel:
-            stream.pointee.sentAt = batching.now
-            serveTunnel(stream)
+        case .tunnel: serveTunnel(stream)
         case .request: inspectSession(stream)
         case .ended: break
         }

@@ -5,10 +5,6 @@ import ProxyControl
 /// Events and timeouts of a stream's server side, and relaying the response.
 extension Loop {
     mutating func serveServerSide(_ stream: StreamPointer, _ upstream: SlotPointer) {
-        if stream.pointee.sentAt != 0, upstream.has(.readable) {
-            batching.noteResponse(toRequestAt: stream.pointee.sentAt)
-            stream.pointee.sentAt = 0
-        }
         if stream.pointee.phase == .tunnel { return serveTunnel(stream) }
         if stream.pointee.isSending {
             pumpRequest(stream, upstream)

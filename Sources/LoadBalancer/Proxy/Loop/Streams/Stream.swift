@@ -110,8 +110,6 @@ struct Stream {
     /// The hash of the path for `balance uri`, or of the value of `balance-hash`.
     var pathHash: UInt32 = 0
     var timeouts: TimeoutOverrides = TimeoutOverrides()
-    /// When the server was last sent something that it has not responded to, by `EventBatching.now`; 0 for nothing.
-    var sentAt: Int64 = 0
     var requestBody: Body = Body()
     var responseBody: Body = Body()
     /// The request as the server gets it, kept until it is sent or, if replayable, until the response begins.
