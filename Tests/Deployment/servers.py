@@ -1,8 +1,13 @@
-"""Usage: servers.py ADDRESS PORT...   Stands in for the services of one controller; /slow takes a second."""
+"""Usage: servers.py ADDRESS PORT...   Stands in for the services of one controller; /slow takes a second.
+
+With CERTIFICATE and KEY in the environment, they speak TLS.
+"""
 
 import asyncio
 import contextlib
+import os
 import socket
+import ssl
 import sys
 
 PROXY_V2 = b"\r\n\r\n\0\r\nQUIT\n"
@@ -26,7 +31,11 @@ async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> N
 
 
 async def main() -> None:
-    servers = [await asyncio.start_server(serve, sys.argv[1], int(port)) for port in sys.argv[2:]]
+    context = None
+    if "CERTIFICATE" in os.environ:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(os.environ["CERTIFICATE"], os.environ["KEY"])
+    servers = [await asyncio.start_server(serve, sys.argv[1], int(port), ssl=context) for port in sys.argv[2:]]
     await asyncio.gather(*(server.serve_forever() for server in servers))
 
 

@@ -5,16 +5,22 @@ the milliseconds between the last success before the first failure and the first
 """
 
 import asyncio
+import ssl
 import sys
 import time
 import urllib.parse
 from pathlib import Path
 
 RATE = 50
+# The labs check certificates by themselves.
+TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+TLS.check_hostname = False
+TLS.verify_mode = ssl.CERT_NONE
 
 
 async def fetch(url: urllib.parse.SplitResult) -> bool:
-    reader, writer = await asyncio.open_connection(url.hostname, url.port or 80)
+    context = TLS if url.scheme == "https" else None
+    reader, writer = await asyncio.open_connection(url.hostname, url.port or 80, ssl=context)
     try:
         writer.write(f"GET {url.path} HTTP/1.1\r\nHost: site\r\nConnection: close\r\n\r\n".encode())
         return (await reader.read()).startswith(b"HTTP/1.1 200")

@@ -1,5 +1,7 @@
 import HAProxyConfig
 import ImportReport
+import LoadBalancerModel
+import RuleLanguage
 import Testing
 
 /// Lines that long production files have.
