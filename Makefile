@@ -132,7 +132,7 @@ sync-lab: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages deployment
 	PATH="$(or $(HAVEN_BIN),$(BUILT)):$$PATH" Tests/Deployment/run $(SITES)
 
-# The image under Podman on three lab hosts: by itself, and as the load balancer of kolla-ansible. Needs root.
+# The image on three lab hosts: by itself under Podman and Docker, and as the load balancer of kolla-ansible. Needs root.
 # IMAGE=archive with HAVEN_BIN=directory tests those without a build.
 .PHONY: container-lab kolla-lab
 container-lab kolla-lab: ground $(if $(IMAGE),,image)

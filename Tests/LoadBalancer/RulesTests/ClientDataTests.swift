@@ -119,7 +119,7 @@ struct ClientDataTests {
 
     @Test
     func `A result beyond a limit fails the request`() throws {
-        let doubling = Array(repeating: "http-request set-header A %[req.fhdr(a)]%[req.fhdr(a)]", count: 6)
+        let doubling = Array(repeating: "http-request set-header A %[req.fhdr(a)]%[req.fhdr(a)]", count: 7)
         let long = ["A: " + String(repeating: "x", count: 12_000)]
         #expect(try Site(doubling.joined(separator: "\n")).ask("/", long).outcome == .ruleFailed)
         #expect(try Site("http-request allow if { hdr(a),regsub(x,y,g) z }").ask("/", long).outcome == .ruleFailed)

@@ -22,7 +22,7 @@ extension RandomConfiguration {
         ["stick-table=type string len 9 size 7 nopurge store gpc0"], ["stick-table=store conn_rate(3s)"],
         ["stick=match src; store-request src", "stick-table=len 12 size 9"],
         ["cookie=S insert nocache"], ["cookie=S insert indirect preserve postonly maxidle 1h maxlife 2h"],
-        ["log=10.7.0.5:514 len 2048 format rfc5424 local1"],
+        ["log=10.7.0.5:514 len 2048 format rfc5424 local1"], ["redirect=scheme https"],
         ["httpchk=POST / HTTP/1.0", "http-check=send body 'a b'"], ["bind=10.8.0.1:96 interface eth0,10.8.0.1:97"],
     ]
 
