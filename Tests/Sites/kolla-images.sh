@@ -38,7 +38,7 @@ END
 install_stand_in() {
   local node
   for node in "${nodes[@]}"; do
-    must on "$node" podman import --quiet --change CMD=/usr/local/bin/kolla_start \
+    must on "$node" podman import --quiet --change 'CMD ["/usr/local/bin/kolla_start"]' \
       --change ENV=PATH=/usr/local/bin:/usr/sbin:/usr/bin "$1" localhost/kolla:latest
   done
 }

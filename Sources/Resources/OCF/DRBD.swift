@@ -1,4 +1,5 @@
 public import ClusterModel
+public import Primitives
 
 /// What Haven knows of DRBD's resource agent and configuration.
 public enum DRBD {
@@ -6,6 +7,9 @@ public enum DRBD {
     public static let packagedHandlers: String = "/usr/lib/haven"
     /// Where the stock configuration includes files from.
     public static let includeDirectory: String = "/etc/drbd.d"
+
+    /// How the ID begins of the constraint with which `crm-fence-peer.sh` bars a stale replica.
+    public static let pacemakerBarPrefix: String = "drbd-fence-by-handler-"
 
     private static let pacemakerHandlers: [String] = ["crm-fence-peer", "crm-unfence-peer", "stonith_admin-fence-peer"]
 
@@ -35,6 +39,11 @@ extension OCFSpecification {
 }
 
 extension ClusterConfiguration {
+    /// The IDs of the imported constraints with which Pacemaker's handler has barred replicas of a resource.
+    public func importedBars(of resource: ResourceName) -> [String] {
+        (locationRules ?? []).filter { $0.resource == resource && $0.id.hasPrefix(DRBD.pacemakerBarPrefix) }.map(\.id)
+    }
+
     /// The resources with DRBD's agent.
     public var drbdResources: [(resource: Resource, agent: OCFSpecification)] {
         resources.compactMap { if case .ocf(let agent) = $0.kind, agent.isDRBD { ($0, agent) } else { nil } }

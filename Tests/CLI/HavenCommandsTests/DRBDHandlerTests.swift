@@ -89,6 +89,19 @@ struct DRBDHandlerTests {
         #expect(run(.unfence, ["r1"], disks: "UpToDate/UpToDate") == 1 && updates.count == 2)
     }
 
+    @Test(arguments: [[], ["--force"]])
+    func `A bar from Pacemaker ends with the resync or by force, and other constraints stay`(flags: [String]) throws {
+        let ids = ["drbd-fence-by-handler-r0-ms", "mine"]
+        let rule = try NodeRule(expression: "#uname ne controller1")
+        line.configuration.locationRules = ids.map {
+            LocationRule(id: $0, resource: "Disk", rule: rule, score: .minusInfinity)
+        }
+        #expect(run(.unfence, disks: "UpToDate/Inconsistent") == 1)
+        #expect(line.configuration.locationRules?.map(\.id) == ids)
+        #expect(run(.unfence, flags, disks: flags.isEmpty ? "UpToDate/UpToDate" : "UpToDate/DUnknown") == 0)
+        #expect(line.configuration.locationRules?.map(\.id) == ["mine"])
+    }
+
     /// What `drbdsetup status --json` says of controller2 and controller3; a state in brackets is a client's.
     private func status(_ states: String...) -> String {
         let connections = states.enumerated().map { index, state in

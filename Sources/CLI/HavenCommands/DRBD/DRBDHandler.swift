@@ -94,7 +94,8 @@ struct DRBDHandler {
             return (resource, file, try session.query(.facts))
         }
         let bars: [PromotionBar] = facts.promotionBars?.filter { $0.resource == resource } ?? []
-        if bars.isEmpty { return .done }
+        let keepsImported: Bool = try !liftImportedBars(of: resource, disk, file, isForced: isForced)
+        if bars.isEmpty, !keepsImported { return .done }
         let obsolete: [PromotionBar] = isForced ? bars : try caughtUp(bars, disk, file, facts)
         guard !obsolete.isEmpty else {
             throw Refusal("a replica is not up to date yet; --force allows its promotion, and loses the newer writes")
@@ -106,6 +107,26 @@ struct DRBDHandler {
             "\(resource) can be promoted on \(obsolete == bars ? "every node" : names.joined(separator: ", ")) again"
         )
         return .done
+    }
+
+    /// Deletes what `crm-fence-peer.sh` had set when the cluster was imported; false if some must stay.
+    private func liftImportedBars(
+        of resource: ResourceName,
+        _ disk: String,
+        _ file: String,
+        isForced: Bool
+    ) throws -> Bool {
+        let ids: [String] = try session.configuration().0.importedBars(of: resource)
+        if ids.isEmpty { return true }
+        guard try isForced || DRBDDisks(readDisks(disk, file)).areInSync else { return false }
+        // The handler of another node may delete them too.
+        try retrying(for: Self.unfenceLimit, disk) {
+            for id in try session.configuration().0.importedBars(of: resource) where ids.contains(id) {
+                try session.edit(.deleteConstraint(id: id))
+            }
+        }
+        report(disk, "deleted \(ids.joined(separator: ", ")); remove it from your cluster file too")
+        return true
     }
 
     /// The bars of nodes that are in sync now with a replica that has every write.

@@ -1,6 +1,7 @@
 import ByteRegex
 import ClusterModel
 import ConfigurationSchema
+import OCF
 import Placement
 import Primitives
 import XML
@@ -40,6 +41,12 @@ struct LocationImport {
         )
         guard !element.children.contains(where: { $0.name == "lifetime" }) else { return }
         guard let subjects = subjects(of: element, &findings) else { return }
+        if attributes["id"]?.hasPrefix(DRBD.pacemakerBarPrefix) == true {
+            let remedy: String =
+                "Haven's handler deletes it when the resync ends; if that has ended already, run "
+                + "\(DRBD.packagedHandlers)/drbd-unfence-peer DRBD_RESOURCE"
+            findings.warning(element.line, element.label, "it keeps a stale DRBD replica from being promoted", remedy)
+        }
         guard SubjectResolver.isPlain(attributes["role"]) else {
             return readRole(element, subjects, &draft, &findings)
         }
