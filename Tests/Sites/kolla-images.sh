@@ -39,12 +39,13 @@ install_stand_in() {
   local node
   for node in "${nodes[@]}"; do
     must on "$node" podman import --quiet --change 'CMD ["/usr/local/bin/kolla_start"]' \
-      --change ENV=PATH=/usr/local/bin:/usr/sbin:/usr/bin "$1" localhost/kolla:latest
+      --change LABEL=name=stand-in --change ENV=PATH=/usr/local/bin:/usr/sbin:/usr/bin "$1" localhost/kolla:latest
   done
 }
 
 # Usage: renew HOST NAME <PEM   Does what kolla's Let's Encrypt hook does, as its user and in its container.
 renew() {
+  # shellcheck disable=SC2016
   on "$1" podman exec --interactive --user haproxy haproxy_ssh bash -c '
     set -eo pipefail
     ask() { socat UNIX-CONNECT:/var/lib/kolla/haproxy/haproxy.sock -; }

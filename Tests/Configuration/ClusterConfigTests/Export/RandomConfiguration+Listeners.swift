@@ -101,7 +101,7 @@ extension RandomConfiguration {
     mutating func addCheckedPool() {
         let servers = [
             "10.7.0.9:3 check check-proto h2", "db.test:82 resolvers 10.7.0.53,[::1]:8600 resolve-prefer ipv6",
-            "abns@a check",
+            "abns@a check", "db.test:83 resolve-slot 2 resolve-interval 3s",
         ]
         attempt { _ in
             let words = ["mode=http", "httpchk=GET / HTTP/1.1", "httpchk-host=-"]
