@@ -64,8 +64,9 @@ public struct BootstrapAdmission: Sendable {
         if isLastOfPair { return .continueAlone }
         return .answer(
             .wait(
-                "it has no quorum without \(empty.name); once the former agent of \(empty.name) cannot return, run "
-                    + "there: haven stonith confirm \(empty.name) --yes"
+                "it has no quorum without \(empty.name); if no device fences it, make sure that its former host is off "
+                    + "or runs none of the cluster's resources, and run there: "
+                    + "haven stonith confirm \(empty.name) --yes"
             )
         )
     }

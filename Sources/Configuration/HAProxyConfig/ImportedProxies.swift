@@ -66,7 +66,7 @@ public struct ImportedProxies: Sendable {
             stores: CertificateStores(sections, report: &report),
             userLists: declared,
             statsAccounts: StatsAccounts(beside: declared.lists),
-            topology: Topology(ProxySection.all(in: sections), files: cache)
+            topology: Topology(ProxySection.all(in: sections), files: cache, protocolLevel: host.protocolLevel)
         )
         let conversion: ProxyConversion = ProxyConversion(context)
         conversion.report(to: &report)

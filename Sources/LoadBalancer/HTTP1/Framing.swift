@@ -61,9 +61,14 @@ struct ConnectionOptions {
     /// Whether it names fields that must not be passed on, beyond those that never are.
     var nominates = false
 
-    mutating func add(_ bytes: Span<UInt8>, _ value: Range<Int>) throws(HeadFault) {
+    private var items: Int = 0
+
+    /// `fields` is the number of fields in the head, each of which is later compared with every item.
+    mutating func add(_ bytes: Span<UInt8>, _ value: Range<Int>, fields: Int) throws(HeadFault) {
         var rest = value
         while !rest.isEmpty {
+            items += 1
+            if items > HeadLimits.connectionOptions, fields > HeadLimits.manyFields { throw .connection }
             let item = ListItem.next(bytes, &rest)
             if item.isEmpty { continue }
             if Characters.equals(bytes, item, "close") {

@@ -27,6 +27,9 @@ public enum HeadLimits {
     public static let fields = 100
     /// The most that can be allowed.
     public static let mostFields = 1024
+    /// A head with more fields than this may have only `connectionOptions` items in its Connection fields.
+    static let manyFields: Int = 250
+    static let connectionOptions: Int = 64
     /// The longest method; registered ones have 17 letters at most.
     public static let methodBytes = 24
     /// The longest chunk-size line or trailer line.

@@ -202,7 +202,7 @@ public struct RequestHead: Sendable {
             case .host:
                 guard host == nil else { throw .hostCount }
                 host = field.value
-            case .connection: try options.add(bytes, field.value)
+            case .connection: try options.add(bytes, field.value, fields: fields.count)
             case .upgrade: upgrade.add(field.value)
             case .contentLength: try framingFields.addLength(bytes, field.value)
             case .transferEncoding: try framingFields.addCoding(bytes, field.value)

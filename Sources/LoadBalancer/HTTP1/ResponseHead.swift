@@ -106,7 +106,7 @@ public struct ResponseHead: Sendable {
             let field = fields[index]
             switch field.kind {
             case .other, .hop, .host, .cookie, .expect, .credentials, .forged, .forwardedProtocol: break
-            case .connection: try options.add(bytes, field.value)
+            case .connection: try options.add(bytes, field.value, fields: fields.count)
             case .upgrade: upgrade.add(field.value)
             case .contentLength: try framingFields.addLength(bytes, field.value)
             case .transferEncoding: try framingFields.addCoding(bytes, field.value)

@@ -8,6 +8,7 @@ extension Listener {
             "timeout-http-keep-alive", "clitcpka", "clitcpka-idle", "clitcpka-intvl", "clitcpka-cnt",
             "forwarded-proto", "use_backend", "default_backend", "monitor-uri", "monitor-fail", "unique-id-format",
             "unique-id-header", "timeout-client-fin", "h2-max-concurrent-streams", "rate-limit-sessions",
+            "http-buffer-request",
         ]
     )
 

@@ -102,6 +102,17 @@ struct DRBDHandlerTests {
         #expect(line.configuration.locationRules?.map(\.id) == ["mine"])
     }
 
+    @Test(arguments: [("(Diskless)", true), ("Diskless", false)])
+    func `A bar from Pacemaker ends beside a tiebreaker, but not beside a failed disk`(third: String, ends: Bool) throws
+    {
+        let rule = try NodeRule(expression: "#uname ne controller1")
+        line.configuration.locationRules = [
+            LocationRule(id: "drbd-fence-by-handler-r0-ms", resource: "Disk", rule: rule, score: .minusInfinity)
+        ]
+        _ = run(.unfence, disks: "UpToDate/UpToDate/Diskless", peers: status("UpToDate", third))
+        #expect((line.configuration.locationRules ?? []).isEmpty == ends)
+    }
+
     /// What `drbdsetup status --json` says of controller2 and controller3; a state in brackets is a client's.
     private func status(_ states: String...) -> String {
         let connections = states.enumerated().map { index, state in

@@ -28,6 +28,17 @@ struct ProductionLineTests {
     }
 
     @Test
+    func `A half-upgraded cluster gets the listeners of the previous release`() {
+        var host = HAProxyHost()
+        host.protocolLevel = 6
+        let text =
+            "global\n maxconnrate 9\ndefaults\n mode http\n option httpchk\n http-check send-state\n"
+            + "listen web\n bind :80\n option httpchk GET /\n server s 192.0.2.1:80 check\n"
+        let result = ImportedProxies(files: [HAProxyFile(name: "haproxy.cfg", text: text)], host: host)
+        #expect(result.options(of: "web")["rate-limit-sessions"] == nil && result.lines(.missing) == [2])
+    }
+
+    @Test
     func `A backend's buffering is kept only if the frontend's other backends have it too`() throws {
         let option = "option http-buffer-request"
         let alone = try imported(back: option)

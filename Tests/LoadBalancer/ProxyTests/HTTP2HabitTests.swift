@@ -47,6 +47,13 @@ struct HTTP2HabitTests {
     }
 
     @Test
+    func `A response with as many fields as head-fields allows reaches the client`() throws {
+        let rig: HTTP2Rig = try HTTP2Rig { $0.headFields = 1024 }
+        let response = try rig.connect().get("/", (0..<600).map { ("x-set", "a\($0): b") })
+        #expect(response[":status"] == "200" && response["a599"] == "b")
+    }
+
+    @Test
     func `A buffered request waits for its body, unless its client waits for 100`() throws {
         let rig: HTTP2Rig = try HTTP2Rig { $0.buffersRequests = true }
         let client: HTTP2Peer = try rig.connect()

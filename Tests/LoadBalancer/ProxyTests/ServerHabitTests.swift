@@ -154,6 +154,31 @@ struct ServerHabitTests {
     }
 
     @Test
+    func `A head with very many fields cannot have a long Connection list`() throws {
+        let origin = try Origin("s")
+        let rig = try SingleServerRig(origin.endpoint) { $0.headFields = 1024 }
+        let list = "Connection: \(String(repeating: "x,", count: 99))x\r\n"
+        let statuses = try [200, 300].map {
+            try rig.connect().get("/", list + String(repeating: "A: b\r\n", count: $0)).status
+        }
+        #expect(statuses == [200, 400])
+        withExtendedLifetime((origin, rig)) {}
+    }
+
+    @Test
+    func `A request that waits for its body is served after buffering was turned off`() throws {
+        let origin = try Origin("s")
+        let rig = try SingleServerRig(origin.endpoint) { $0.buffersRequests = true }
+        let client = try rig.connect()
+        try client.send("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\nab")
+        try rig.proxy.comeRound()
+        try rig.apply { $0.buffersRequests = nil }
+        try client.send("cd")
+        #expect(try client.response().status == 200)
+        withExtendedLifetime((origin, rig)) {}
+    }
+
+    @Test
     func `The largest heads pass in both directions`() throws {
         let origin = try Origin("s")
         let rig = try SingleServerRig(origin.endpoint) { $0.headSize = 1_048_576 }

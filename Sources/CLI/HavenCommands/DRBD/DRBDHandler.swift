@@ -94,31 +94,24 @@ struct DRBDHandler {
             return (resource, file, try session.query(.facts))
         }
         let bars: [PromotionBar] = facts.promotionBars?.filter { $0.resource == resource } ?? []
-        let keepsImported: Bool = try !liftImportedBars(of: resource, disk, file, isForced: isForced)
-        if bars.isEmpty, !keepsImported { return .done }
+        let imported: [String] = try session.configuration().0.importedBars(of: resource)
+        if bars.isEmpty, imported.isEmpty { return .done }
         let obsolete: [PromotionBar] = isForced ? bars : try caughtUp(bars, disk, file, facts)
-        guard !obsolete.isEmpty else {
+        let liftsImported: Bool = try !imported.isEmpty && (isForced || areAllInSync(disk, file))
+        guard !obsolete.isEmpty || liftsImported else {
             throw Refusal("a replica is not up to date yet; --force allows its promotion, and loses the newer writes")
         }
-        try retrying(for: Self.unfenceLimit, disk) { try commit(.lift(obsolete)) }
+        if !obsolete.isEmpty { try retrying(for: Self.unfenceLimit, disk) { try commit(.lift(obsolete)) } }
+        if liftsImported { try delete(imported, of: resource, disk) }
         let names: [NodeName] = facts.nodes.filter { node in obsolete.contains { $0.node == node.id } }.map(\.name)
-        report(
-            disk,
-            "\(resource) can be promoted on \(obsolete == bars ? "every node" : names.joined(separator: ", ")) again"
-        )
+        let nodes: String = obsolete == bars ? "every node" : names.joined(separator: ", ")
+        let rest: String = liftsImported || imported.isEmpty ? "" : ", once \(imported[0]) has ended too"
+        report(disk, "\(resource) can be promoted on \(nodes) again\(rest)")
         return .done
     }
 
-    /// Deletes what `crm-fence-peer.sh` had set when the cluster was imported; false if some must stay.
-    private func liftImportedBars(
-        of resource: ResourceName,
-        _ disk: String,
-        _ file: String,
-        isForced: Bool
-    ) throws -> Bool {
-        let ids: [String] = try session.configuration().0.importedBars(of: resource)
-        if ids.isEmpty { return true }
-        guard try isForced || DRBDDisks(readDisks(disk, file)).areInSync else { return false }
+    /// Deletes the constraints that `crm-fence-peer.sh` had set when the cluster was imported.
+    private func delete(_ ids: [String], of resource: ResourceName, _ disk: String) throws {
         // The handler of another node may delete them too.
         try retrying(for: Self.unfenceLimit, disk) {
             for id in try session.configuration().0.importedBars(of: resource) where ids.contains(id) {
@@ -126,7 +119,12 @@ struct DRBDHandler {
             }
         }
         report(disk, "deleted \(ids.joined(separator: ", ")); remove it from your cluster file too")
-        return true
+    }
+
+    /// Whether every member that is meant to have a disk is up to date.
+    private func areAllInSync(_ disk: String, _ file: String) throws -> Bool {
+        let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
+        return disks.areInSync || disks.isUpToDate && peers(of: disk, disks)?.areUpToDateOrClients == true
     }
 
     /// The bars of nodes that are in sync now with a replica that has every write.

@@ -39,6 +39,7 @@ struct DRBDPeers {
     /// The peers that are configured without a disk, unlike those whose disk has failed.
     var clients: [String] { hosts(\.isClient) }
     var connectedClients: [String] { hosts { $0.isClient && $0.disk == "Diskless" } }
+    var areUpToDateOrClients: Bool { hosts { $0.isClient || $0.disk == "UpToDate" }.count == connections.count }
 
     private func hosts(_ condition: (Volume) -> Bool) -> [String] {
         connections.filter { !$0.volumes.isEmpty && $0.volumes.allSatisfy(condition) }.map(\.name)

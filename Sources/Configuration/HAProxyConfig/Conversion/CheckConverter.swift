@@ -12,9 +12,6 @@ struct CheckConverter {
         "send": 1, "string": 1, "rstring": 1, "body": 1, "uri": 1, "hdr": 2,
     ]
 
-    /// Rules that set an option, and are no step of the check.
-    private static let switches: Set<String> = ["disable-on-404", "send-state"]
-
     /// A TLS 1.2 ClientHello with a random value of zeros, six common ciphers and no extensions (RFC 5246 §7.4.1.2).
     private static let clientHello: String =
         "1603010037010000330303" + String(repeating: "00", count: 32) + "00000cc02fc02bc030c02c009c002f0100"
@@ -24,6 +21,9 @@ struct CheckConverter {
     private(set) var serverOptions: [ServerOption] = []
 
     init(draft: ProxyDraft) { self.draft = draft }
+
+    /// Rules that set an option, and are no step of the check.
+    private var switches: Set<String> { draft.hasLevel7 ? ["disable-on-404", "send-state"] : ["disable-on-404"] }
 
     mutating func convert() {
         let options: [Directive] = draft.take(ProxyKeywords.checks)
@@ -73,8 +73,8 @@ struct CheckConverter {
             }
             return []
         }
-        let hasOwn: Bool = !option.isInherited || all.contains { !$0.isInherited && !Self.switches.contains($0.value) }
-        return all.filter { Self.switches.contains($0.value) || !$0.isInherited || !hasOwn }
+        let hasOwn: Bool = !option.isInherited || all.contains { !$0.isInherited && !switches.contains($0.value) }
+        return all.filter { switches.contains($0.value) || !$0.isInherited || !hasOwn }
             .filter { $0.value != "comment" }
     }
 
@@ -94,7 +94,7 @@ struct CheckConverter {
             let opens: Bool = step.value == "connect" || step.value == "send"
             if opens, !seen.isDisjoint(with: ["send", "expect", step.value]) { isLaterRequest = true }
             seen.insert(step.value)
-            if isLaterRequest, !Self.switches.contains(step.value) {
+            if isLaterRequest, !switches.contains(step.value) {
                 draft.report.add(.missing, step, "a check has only one request")
             } else if step.value == "send-state", !draft.hasLevel7 {
                 draft.report.add(.missing, step, .needsLevel(7))

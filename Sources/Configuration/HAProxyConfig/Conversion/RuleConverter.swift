@@ -299,7 +299,9 @@ struct RuleConverter {
     /// Appends a rule as HAProxy reads it, or returns why it cannot be used.
     private mutating func keep(_ rule: Directive, in list: List) -> Explanation? {
         guard let problem: Explanation = keep(rule.arguments, in: list) else { return nil }
-        guard let words: [String] = OldSpellings.withoutStrayPercent(rule), keep(words, in: list) == nil else {
+        guard draft.hasLevel7, let words: [String] = OldSpellings.withoutStrayPercent(rule),
+            keep(words, in: list) == nil
+        else {
             return problem
         }
         draft.report.add(.warning, rule, "HAProxy drops a % that begins no tag", "write %% for a percent sign")

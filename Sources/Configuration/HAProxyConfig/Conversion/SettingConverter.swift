@@ -69,8 +69,16 @@ struct SettingConverter {
     }
 
     private func convertRates() {
-        let totals: [Directive] = ["maxconnrate", "maxsessrate"].compactMap(draft.global)
-        for total in totals { draft.report.add(.note, total, Self.perListener) }
+        var totals: [Directive] = ["maxconnrate", "maxsessrate"].compactMap(draft.global)
+        // Nodes of an older release would take the limits away again with their next sync.
+        for total in totals {
+            draft.report.add(
+                draft.hasLevel7 ? .note : .missing,
+                total,
+                draft.hasLevel7 ? Explanation(Self.perListener) : .needsLevel(7)
+            )
+        }
+        if !draft.hasLevel7 { totals = [] }
         let rates: [(text: String, line: Directive)] = (totals + [draft.takeLast("rate-limit")].compactMap(\.self))
             .map { ($0.words.last ?? "", $0) }.filter { $0.text != "0" }
         guard let lowest = rates.min(by: { Int($0.text) ?? 0 < Int($1.text) ?? 0 }) else { return }

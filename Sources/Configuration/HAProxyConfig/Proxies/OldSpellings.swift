@@ -117,7 +117,7 @@ extension OldSpellings {
             var text: String = ""
             var isAfterPercent: Bool = false
             for character in word {
-                if isAfterPercent, !"%[{ \t".contains(character), !character.isLetter, !character.isNumber {
+                if isAfterPercent, !"%[{( \t".contains(character), !character.isLetter, !character.isNumber {
                     text.removeLast()
                 }
                 text.append(character)

@@ -6,6 +6,8 @@ import LoadBalancerModel
 struct Topology {
     let proxies: [ProxySection]
     let hasTarpit: Bool
+    /// False below protocol level 7, where every node must arrive at the same listeners as an older release.
+    private let skipsUselessDefaults: Bool
     private(set) var names: [String] = []
     /// HAProxy's name for each backend that has another one in Haven.
     private(set) var renamed: [String: String] = [:]
@@ -22,8 +24,9 @@ struct Topology {
     /// The position of each of `names`.
     private(set) var positions: [String: Int] = [:]
 
-    init(_ proxies: [ProxySection], files: FileCache) {
+    init(_ proxies: [ProxySection], files: FileCache, protocolLevel: UInt8) {
         self.proxies = proxies
+        skipsUselessDefaults = protocolLevel >= 7
         hasTarpit = proxies.contains {
             $0.directives.contains { $0[0].hasSuffix("tarpit") || AccessRestriction.action(of: $0) == "tarpit" }
         }
@@ -57,7 +60,9 @@ struct Topology {
 
     /// Whether a `default_backend` in another mode, as shared defaults may name, is behind a route for all clients.
     func hasUselessDefault(_ index: Int) -> Bool {
-        guard let fallback: Int = proxies[index]["default_backend"].last.flatMap({ backends[$0.value] }) else {
+        guard skipsUselessDefaults,
+            let fallback: Int = proxies[index]["default_backend"].last.flatMap({ backends[$0.value] })
+        else {
             return false
         }
         return proxies[index]["use_backend"].contains { route in

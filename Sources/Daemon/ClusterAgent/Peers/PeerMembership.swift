@@ -46,7 +46,9 @@ final class PeerMembership {
         let nodes: [Node] = core.state.configuration.nodes
         var facts: BootstrapAdmission = BootstrapAdmission(cluster: core.state.configuration.name, nodes: nodes)
         facts.isCurrent = core.hasCaughtUp && core.isQuorate(at: now)
-        facts.isLastOfPair = core.isLastOfPair
+        // Only a bypass keeps an older replica from being promoted on the new branch.
+        let canBypass: Bool = core.state.protocolLevel >= PermanentAttributes.protocolLevel
+        facts.isLastOfPair = core.isLastOfPair && (canBypass || !core.state.configuration.hasPromotableClone)
         facts.isOriginalBranch = core.consensus.branch == .origin
         for node in nodes.map(\.id) {
             facts.floors[node] = core.incarnationFloor(ofNextLifeOf: node)

@@ -15,6 +15,7 @@ extension Loop {
         guard request.count < ProxyLimits.bufferedRequestBytes, request.beginBody(&body), !body.isComplete else {
             return false
         }
+        client.set(.awaitsBody)
         if client.pointee.input.isEmpty { transport.keepInput(client, request.base, request.count) }
         if heads.request.expectsContinue { meetExpectation(client) }
         return true

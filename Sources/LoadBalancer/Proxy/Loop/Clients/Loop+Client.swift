@@ -70,17 +70,13 @@ extension Loop {
             if held > 0 {
                 client.pointee.input.end += Int32(count)
                 // Only a line end can complete the head, so a trickle causes no repeated parsing.
-                if count < wanted, !mayAwaitBody(client, held), memchr(target + held, 0x0A, count) == nil { continue }
+                if count < wanted, !client.has(.awaitsBody), memchr(target + held, 0x0A, count) == nil { continue }
             }
             if parseRequest(client, target, held + count, isBuffered: held > 0) { return }
         }
         // Part of a TLS record shows nothing of the head yet.
         if client.has(.headStarted) || client.pointee.layer != nil { client.acknowledge() }
         poller.registerInput(client)
-    }
-
-    private mutating func mayAwaitBody(_ client: SlotPointer, _ held: Int) -> Bool {
-        routes.frontend(of: client).pointee.buffersRequests && held < ProxyLimits.bufferedRequestBytes
     }
 
     /// Returns false if the head is incomplete, or the body of a request that is buffered.

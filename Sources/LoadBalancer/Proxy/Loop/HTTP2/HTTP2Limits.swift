@@ -1,3 +1,5 @@
+import HTTP1
+
 /// The bounds of HTTP/2 in the event loops; `FrameBudget` has the rates.
 enum HTTP2Limits {
     /// Replaces the default window of 64 KiB after `bytesBeforeWidening`, so that latency does not limit a transfer.
@@ -20,7 +22,7 @@ enum HTTP2Limits {
     /// How many times `head-size` a header list may have before its connection is closed without a response.
     static let headerListFactor: Int = 4
     /// The most fields in a head or trailer section that is sent.
-    static let fields: Int = 512
+    static let fields: Int = HeadLimits.mostFields + 64
     /// The most concurrent streams on one server connection, unless the server allows fewer.
     static let serverStreams: Int = 100
     /// The streams that may be reset on one server connection before it gets no further ones.

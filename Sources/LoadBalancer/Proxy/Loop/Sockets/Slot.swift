@@ -91,6 +91,8 @@ struct Slot {
         static let channel: Flags = Flags(rawValue: 1 << 21)
         /// Server of a tunnel: has sent no data yet.
         static let unanswered: Flags = Flags(rawValue: 1 << 22)
+        /// Client: its input has a whole head, and waits for the body.
+        static let awaitsBody: Flags = Flags(rawValue: 1 << 23)
         /// Listener or client: has `proto h1`.
         static let http1Only: Flags = Flags(rawValue: 1 << 28)
     }

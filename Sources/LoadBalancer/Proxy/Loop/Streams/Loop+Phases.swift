@@ -71,7 +71,7 @@ extension Loop {
         if client.has(.http) { stream.set(.http) }
         if client.has(.headStarted) {
             stream.pointee.notes.receiving = Int32(clamping: now - client.pointee.headBegan)
-            client.clear(.headStarted)
+            client.clear([.headStarted, .awaitsBody])
         }
         return stream
     }
