@@ -87,11 +87,11 @@ create_replicas() {
   must both "cat >/etc/drbd.conf <<END
 global { usage-count no; }
 resource r0 {
-  on ctl1 { address 10.99.2.11:7788; }
-  on ctl2 { address 10.99.2.12:7788; }
   disk /dev/vda;
   device /dev/drbd0;
   meta-disk internal;
+  on ctl1 { address 10.99.2.11:7788; }
+  on ctl2 { address 10.99.2.12:7788; }
   net { timeout 25; ping-int 3; ping-timeout 30; }
   disk { fencing resource-and-stonith; }
   handlers {
