@@ -48,8 +48,15 @@ struct HTTP2HabitTests {
 
     @Test
     func `A response with as many fields as head-fields allows reaches the client`() throws {
-        let rig: HTTP2Rig = try HTTP2Rig { $0.headFields = 1024 }
-        let response = try rig.connect().get("/", (0..<600).map { ("x-set", "a\($0): b") })
+        let rig: HTTP2Rig = try HTTP2Rig(serverSpeaksHTTP2: true) { listener in
+            (listener.headFields, listener.servers[0].httpProtocol) = (1024, nil)
+        }
+        let client: HTTP2Peer = try rig.connect()
+        let stream: Int = try client.open(HTTP2Peer.pseudo("/"))
+        let server: TestClient = try rig.acceptSocket()
+        let fields: String = (0..<600).map { "A\($0): b\r\n" }.joined()
+        try server.send("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\(fields)\r\n")
+        let response: HTTP2Peer.Message = try client.message(stream)
         #expect(response[":status"] == "200" && response["a599"] == "b")
     }
 
