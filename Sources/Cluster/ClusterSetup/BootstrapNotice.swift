@@ -1,4 +1,3 @@
-internal import CLinux
 import Foundation
 import LinuxIO
 
@@ -39,7 +38,7 @@ public struct BootstrapNotice: ~Copyable {
 
     private static func reason(_ paths: AgentPaths) -> String? {
         guard let file: Descriptor = try? Descriptor.open(paths.bootstrapNotice, O_RDONLY),
-            haven_flock(file.number, LOCK_SH | LOCK_NB) < 0,
+            !FileLock.trySharedLock(file.number),
             let text: String = try? String(contentsOfFile: paths.bootstrapNotice, encoding: .utf8), !text.isEmpty
         else { return nil }
         return text

@@ -29,6 +29,16 @@ struct ImportConstraintTests {
         #expect(cluster.specific == [])
     }
 
+    @Test(arguments: [("drbd-fence-by-handler-r0-a", true), ("drbd-mine", false)])
+    func `A bar of DRBD's handler is kept with a warning`(id: String, isBar: Bool) throws {
+        let expression = "<expression id='e' attribute='#uname' operation='ne' value='n1'/>"
+        let rule = "<rule id='r' score='-INFINITY'>\(expression)</rule>"
+        let cluster = try Self.cluster("<rsc_location id='\(id)' rsc='a'>\(rule)</rsc_location>")
+        let warnings = cluster.findings.filter { $0.kind == .warning && "\($0)".contains("stale DRBD replica") }
+        #expect(warnings.count == (isBar ? 1 : 0))
+        #expect(cluster.lost.isEmpty)
+    }
+
     @Test
     func `Rules about names of nodes become constraints that name them, and one without a date is told`() throws {
         func rule(_ id: String, _ expressions: String, _ more: String = "") -> String {

@@ -12,15 +12,10 @@ from . import lab, standalone
 from .ending_differences import ALLOWED
 from .ending_scenarios import OPEN_SECONDS, SCENARIOS, Scenario, half_close
 from .proxies import HAProxy, Haven
+from .standalone import PORT, server_address
 
 # What the client and the server have read to the end, such as "late FIN".
 Outcome = dict[str, str]
-
-PORT: int = 7000
-
-
-def server_address(number: int) -> str:
-    return f"10.200.0.{number + 1}"
 
 
 def configuration() -> str:

@@ -1,4 +1,4 @@
-"""The command line of a comparison that writes its own configuration."""
+"""The command line and the server addresses of a comparison that writes its own configuration."""
 
 import argparse
 import os
@@ -8,6 +8,12 @@ from collections.abc import Callable
 
 from . import lab
 from .main import ROOT
+
+PORT: int = 7000
+
+
+def server_address(number: int) -> str:
+    return f"10.200.0.{number + 1}"
 
 
 def main(description: str | None, compare: Callable[[str, str], list[str]], subjects: str) -> int:

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 
 from . import lab, standalone
 from .proxies import HAProxy, Haven
+from .standalone import PORT, server_address
 
-PORT: int = 7000
 # A side that gets nothing for this many seconds is not meant to.
 QUIET_SECONDS: float = 3
 STATUS: bytes = rb"HTTP/1\.1 (\d+)"
@@ -51,10 +51,6 @@ SCENARIOS: list[Scenario] = [
     Scenario("pretend", (SHORT + b"abcd",), "", "option http-server-close;option http-pretend-keepalive"),
     Scenario("pretend-in-httpclose", (SHORT + b"abcd",), "option httpclose", "option http-pretend-keepalive"),
 ]
-
-
-def server_address(number: int) -> str:
-    return f"10.200.0.{number + 1}"
 
 
 def configuration() -> str:

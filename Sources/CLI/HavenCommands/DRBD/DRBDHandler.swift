@@ -62,9 +62,10 @@ struct DRBDHandler {
         let members: DRBDMembers = DRBDMembers(session.host.environment)
         guard members.isUpToDate else { throw Refusal("DRBD does not count this node's replica as up to date") }
         return try retrying(for: Self.fenceLimit, disk) {
-            let (resource, file): (ResourceName, String) = try find(disk)
+            let configuration: ClusterConfiguration = try session.configuration().0
+            let (resource, file): (ResourceName, String) = try find(disk, in: configuration)
             let facts: ClusterFacts = try session.query(.facts)
-            let (own, stale): (NodeID, [ClusterFacts.Node]) = try nodes(of: members, in: facts)
+            let (own, stale): (NodeID, [ClusterFacts.Node]) = try nodes(of: members, in: facts, configuration)
             let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
             if !disks.areInSync, let reason: String = disks.objection(peerIsOnline: stale.allSatisfy(\.isHeard)) {
                 throw Refusal(reason)
@@ -74,7 +75,8 @@ struct DRBDHandler {
             let bars: [PromotionBar] = stale.map { PromotionBar(resource: resource, node: $0.id, token: token) }
             for bar in bars where !disks.areInSync { try commit(.set(bar, source: own)) }
             // A resync that ended meanwhile found no bar to lift.
-            let obsolete: [PromotionBar] = (try? caughtUp(bars, disk, file, facts)) ?? []
+            let obsolete: [PromotionBar] =
+                (try? readDisks(disk, file)).map { caughtUp(bars, disk, DRBDDisks($0), facts) } ?? []
             if !obsolete.isEmpty { try commit(.lift(obsolete)) }
             if obsolete == bars { throw Refusal("the replicas are in sync again") }
             let barred: [NodeName] = zip(stale, bars).filter { !obsolete.contains($1) }.map(\.0.name)
@@ -88,16 +90,20 @@ struct DRBDHandler {
 
     private func unfence(_ disk: String, isForced: Bool) throws -> Exit {
         // The bars are read once and before the disks, so that a later interruption keeps its own.
-        let (resource, file, facts): (ResourceName, String, ClusterFacts) = try retrying(for: Self.unfenceLimit, disk) {
+        let (configuration, facts): (ClusterConfiguration, ClusterFacts) = try retrying(for: Self.unfenceLimit, disk) {
             try session.awaitPendingChanges()
-            let (resource, file): (ResourceName, String) = try find(disk)
-            return (resource, file, try session.query(.facts))
+            return (try session.configuration().0, try session.query(.facts))
         }
+        let (resource, file): (ResourceName, String) = try find(disk, in: configuration)
         let bars: [PromotionBar] = facts.promotionBars?.filter { $0.resource == resource } ?? []
-        let imported: [String] = try session.configuration().0.importedBars(of: resource)
+        let imported: [String] = configuration.importedBars(of: resource)
         if bars.isEmpty, imported.isEmpty { return .done }
-        let obsolete: [PromotionBar] = isForced ? bars : try caughtUp(bars, disk, file, facts)
-        let liftsImported: Bool = try !imported.isEmpty && (isForced || areAllInSync(disk, file))
+        var (obsolete, liftsImported): ([PromotionBar], Bool) = (bars, !imported.isEmpty)
+        if !isForced {
+            let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
+            obsolete = caughtUp(bars, disk, disks, facts)
+            liftsImported = liftsImported && areAllInSync(disk, disks)
+        }
         guard !obsolete.isEmpty || liftsImported else {
             throw Refusal("a replica is not up to date yet; --force allows its promotion, and loses the newer writes")
         }
@@ -122,19 +128,17 @@ struct DRBDHandler {
     }
 
     /// Whether every member that is meant to have a disk is up to date.
-    private func areAllInSync(_ disk: String, _ file: String) throws -> Bool {
-        let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
-        return disks.areInSync || disks.isUpToDate && peers(of: disk, disks)?.areUpToDateOrClients == true
+    private func areAllInSync(_ disk: String, _ disks: DRBDDisks) -> Bool {
+        disks.areInSync || disks.isUpToDate && peers(of: disk, disks)?.areUpToDateOrClients == true
     }
 
     /// The bars of nodes that are in sync now with a replica that has every write.
     private func caughtUp(
         _ bars: [PromotionBar],
         _ disk: String,
-        _ file: String,
+        _ disks: DRBDDisks,
         _ facts: ClusterFacts
-    ) throws -> [PromotionBar] {
-        let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
+    ) -> [PromotionBar] {
         if disks.areInSync { return bars }
         guard disks.isUpToDate, let own: NodeID = facts.nodes.first(where: { $0.name == facts.node })?.id
         else { return [] }
@@ -191,16 +195,20 @@ struct DRBDHandler {
     }
 
     /// The cluster's resource for a DRBD resource, and DRBD's configuration file.
-    private func find(_ disk: String) throws -> (ResourceName, String) {
-        let all: [(resource: Resource, agent: OCFSpecification)] = try session.configuration().0.drbdResources
+    private func find(_ disk: String, in configuration: ClusterConfiguration) throws -> (ResourceName, String) {
+        let all: [(resource: Resource, agent: OCFSpecification)] = configuration.drbdResources
         guard let (resource, agent) = all.first(where: { $0.agent.parameters["drbd_resource"] == disk }) else {
             throw Refusal("no ocf:linbit:drbd resource has drbd_resource=\(disk)")
         }
         return (resource.name, agent.drbdConfiguration)
     }
 
-    private func nodes(of members: DRBDMembers, in facts: ClusterFacts) throws -> (NodeID, [ClusterFacts.Node]) {
-        let witnesses: [NodeName] = try session.configuration().0.nodes.filter { !$0.role.runsResources }.map(\.name)
+    private func nodes(
+        of members: DRBDMembers,
+        in facts: ClusterFacts,
+        _ configuration: ClusterConfiguration
+    ) throws -> (NodeID, [ClusterFacts.Node]) {
+        let witnesses: [NodeName] = configuration.nodes.filter { !$0.role.runsResources }.map(\.name)
         guard let own: ClusterFacts.Node = facts.nodes.first(where: { $0.name == facts.node }),
             let stale: [ClusterFacts.Node] = members.staleNodes(in: facts, witnesses: witnesses)
         else {

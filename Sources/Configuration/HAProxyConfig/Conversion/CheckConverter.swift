@@ -96,8 +96,6 @@ struct CheckConverter {
             seen.insert(step.value)
             if isLaterRequest, !switches.contains(step.value) {
                 draft.report.add(.missing, step, "a check has only one request")
-            } else if step.value == "send-state", !draft.hasLevel7 {
-                draft.report.add(.missing, step, .needsLevel(7))
             } else if step.value == "connect" {
                 convertConnect(step)
             } else {

@@ -114,6 +114,11 @@ final class ProxyDraft {
         guard apply(Listener.options, Setting(name: option, value: value), to: &changed, from: directive) else {
             return false
         }
+        // Nodes of an older release leave the line out, and would take the option away again with their next sync.
+        guard hasLevel7 || Listener.options.level(of: changed, atLeast: 6) < 7 else {
+            report.add(.missing, directive, .needsLevel(7))
+            return false
+        }
         listener = changed
         origins[option] = directive
         return true

@@ -34,11 +34,7 @@ struct SettingConverter {
         }
         draft.listener.timeouts.clientFin = timeout("client-fin")
         draft.listener.timeouts.httpKeepAlive = requestTimeout("http-keep-alive")
-        let limits: [Directive] = [draft.takeLast("maxconn"), draft.global("maxconn")].compactMap(\.self)
-            .filter { $0.value != "0" }
-        if let lowest: Directive = limits.min(by: { Int($0.value) ?? 0 < Int($1.value) ?? 0 }) {
-            draft.set("maxconn", lowest.value, from: lowest)
-        }
+        setLowest("maxconn", of: [draft.takeLast("maxconn"), draft.global("maxconn")], \.value)
         if let total: Directive = draft.global("maxconn") {
             draft.report.add(.note, total, Self.perListener)
         }
@@ -46,14 +42,15 @@ struct SettingConverter {
         guard draft.isHTTP else { return }
         if let size: Directive = draft.global("tune.bufsize") {
             let kilobytes: Int32? = size.value.lowercased().hasSuffix("k") ? Int32(size.value.dropLast()) : nil
-            setHeadLimit("head-size", kilobytes.map { "\(Int($0) * 1024)" } ?? size.value, below7: 524_288, size)
+            let bytes: String = kilobytes.map { "\(Int($0) * 1024)" } ?? size.value
+            setHeadLimit("head-size", bytes, below7: Listener.headSizeBelowLevel7, size)
         }
         if let fields: Directive = draft.global("tune.http.maxhdr") {
             // HAProxy counts the first line too.
             setHeadLimit(
                 "head-fields",
                 Int32(fields.value).map { "\(Int($0) - 1)" } ?? fields.value,
-                below7: 250,
+                below7: Listener.headFieldsBelowLevel7,
                 fields
             )
         }
@@ -70,19 +67,21 @@ struct SettingConverter {
 
     private func convertRates() {
         var totals: [Directive] = ["maxconnrate", "maxsessrate"].compactMap(draft.global)
-        // Nodes of an older release would take the limits away again with their next sync.
-        for total in totals {
-            draft.report.add(
-                draft.hasLevel7 ? .note : .missing,
-                total,
-                draft.hasLevel7 ? Explanation(Self.perListener) : .needsLevel(7)
-            )
+        if draft.hasLevel7 {
+            for total in totals { draft.report.add(.note, total, Self.perListener) }
+        } else {
+            // Nodes of an older release would take the limits away again with their next sync.
+            for total in totals { draft.report.add(.missing, total, .needsLevel(7)) }
+            totals = []
         }
-        if !draft.hasLevel7 { totals = [] }
-        let rates: [(text: String, line: Directive)] = (totals + [draft.takeLast("rate-limit")].compactMap(\.self))
-            .map { ($0.words.last ?? "", $0) }.filter { $0.text != "0" }
-        guard let lowest = rates.min(by: { Int($0.text) ?? 0 < Int($1.text) ?? 0 }) else { return }
-        draft.set("rate-limit-sessions", lowest.text, from: lowest.line)
+        setLowest("rate-limit-sessions", of: totals + [draft.takeLast("rate-limit")]) { $0.words.last ?? "" }
+    }
+
+    /// Sets an option to the lowest limit of several lines, in which 0 means no limit.
+    private func setLowest(_ option: String, of lines: [Directive?], _ limit: (Directive) -> String) {
+        let limited: [Directive] = lines.compactMap(\.self).filter { limit($0) != "0" }
+        guard let lowest: Directive = limited.min(by: { Int(limit($0)) ?? 0 < Int(limit($1)) ?? 0 }) else { return }
+        draft.set(option, limit(lowest), from: lowest)
     }
 
     /// The proxy waits for a body before it knows the pool, so only a listener can have the option.
@@ -106,11 +105,6 @@ struct SettingConverter {
         guard draft.proxy.isFrontend, draft.isHTTP, let option: Directive = effectiveLine(of: draft.index) else {
             return
         }
-        setAtLevel7(option)
-    }
-
-    private func setAtLevel7(_ option: Directive) {
-        guard draft.hasLevel7 else { return draft.report.add(.missing, option, .needsLevel(7)) }
         draft.set(option[1], "true", from: option)
     }
 
@@ -135,7 +129,9 @@ struct SettingConverter {
         if let option: Directive = draft.takeLast("option prefer-last-server") {
             draft.set(option[1], "true", from: option)
         }
-        if let option: Directive = draft.takeLast("option http-pretend-keepalive") { setAtLevel7(option) }
+        if let option: Directive = draft.takeLast("option http-pretend-keepalive") {
+            draft.set(option[1], "true", from: option)
+        }
         if let reuse: Directive = draft.takeLast("http-reuse") { draft.set("http-reuse", reuse.value, from: reuse) }
         // Even without its option, HAProxy accepts the responses that this switch is about.
         draft.listener.acceptsInvalidResponses = true

@@ -56,7 +56,9 @@ final class HolderObservations {
             }
             if !isQueued { progress.withLock { $0 = .dropped } }
         }
-        let mayHaveClients: Bool = job.resource.virtualAddress != nil && !listeners.isEmpty
+        let mayHaveClients: Bool = listeners.contains {
+            $0.binds.contains { $0.address == job.resource.virtualAddress }
+        }
         if !mayHaveClients || !proxy.ask(ExchangeQuestion(query: ListenerClients.query, answer: observe)) {
             observe(nil)
         }

@@ -177,4 +177,7 @@ final class LoopThreads {
 
     /// A sum over all threads.
     func total(_ value: (Counters) -> UInt64) -> UInt64 { counters.reduce(0) { $0 &+ value($1) } }
+
+    /// The connections that all threads are using to a server.
+    func connections(to server: Int32) -> UInt64 { total { $0.value(.open, server: server) } }
 }

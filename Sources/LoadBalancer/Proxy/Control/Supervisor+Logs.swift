@@ -22,7 +22,7 @@ extension Supervisor {
         let event: ServerEvent = ServerEvent(
             server: server,
             former: server.shown,
-            sessions: threads.total { $0.value(.open, server: server.id) },
+            sessions: threads.connections(to: server.id),
             queued: pool.isLimited ? threads.places.waiting(at: pool.id) : 0
         )
         logs.write(event.line(in: pool), for: readers)

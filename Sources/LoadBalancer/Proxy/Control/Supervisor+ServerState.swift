@@ -12,7 +12,7 @@ extension Supervisor {
         let live: LiveServer = pool.servers[place.server]
         let isUnix: Bool = live.configuration.path != nil
         let weights: Int = pool.servers.reduce(0) { $0 + ($1.condition.isEligible ? $1.condition.weight : 0) }
-        let sessions: Int = pool.servers.reduce(0) { $0 + connections(to: $1.id) }
+        let sessions: UInt64 = pool.servers.reduce(0) { $0 &+ threads.connections(to: $1.id) }
         let parts: [String] = [
             Self.state(of: live),
             "address=\(isUnix ? "unix" : live.configuration.endpoint.address.description)",
@@ -20,14 +20,10 @@ extension Supervisor {
             "name=\(pool.planned.listener.name)/\(live.configuration.name)",
             "node=\(String(decoding: HostName.current, as: UTF8.self))",
             "weight=\(live.condition.weight)/\(weights)",
-            "scur=\(connections(to: server))/\(sessions)",
+            "scur=\(threads.connections(to: server))/\(sessions)",
             "qcur=\(live.limit == nil ? 0 : threads.places.waiting(for: server))",
         ]
         return CheckHeader("x-haproxy-server-state", parts.joined(separator: "; "))
-    }
-
-    private func connections(to server: Int32) -> Int {
-        Int(clamping: threads.total { $0.value(.open, server: server) })
     }
 
     private static func state(of live: LiveServer) -> String {

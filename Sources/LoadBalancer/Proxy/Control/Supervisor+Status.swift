@@ -79,7 +79,7 @@ extension Supervisor {
         report.agentText = live.agentText
         report.memory = live.memory
         let id = live.id
-        report.connections = Int(clamping: threads.total { $0.value(.open, server: id) })
+        report.connections = Int(clamping: threads.connections(to: id))
         report.idleConnections = Int(clamping: threads.total { $0.value(.idle, server: id) })
         if let limit = live.limit {
             report.limit = threads.places.loadedLimit(id, of: listener) ?? limit

@@ -148,7 +148,7 @@ final class Supervisor {
             guard let one = sticks.serverOfAll(live.planned.listener.name) else { continue }
             for (index, server) in live.servers.enumerated()
             where StickServer.number(of: server.configuration.name) != one
-                && threads.total({ $0.value(.open, server: server.id) }) > 0
+                && threads.connections(to: server.id) > 0
             {
                 live.servers[index].sessions &+= 1
                 isChanged = true

@@ -79,9 +79,7 @@ final class StatisticsCoordinator {
     private static func describeProcess(threads: Int) -> ProcessStatistics {
         var process: ProcessStatistics = ProcessStatistics()
         process.version = String(BuildVersion.text().prefix { $0 != " " })
-        var name: [CChar] = [CChar](repeating: 0, count: 256)
-        _ = gethostname(&name, name.count - 1)
-        process.node = String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+        process.node = String(decoding: HostName.current, as: UTF8.self)
         // A package dates its files with its release.
         var (file, day): (stat, tm) = (stat(), tm())
         _ = stat("/proc/self/exe", &file)

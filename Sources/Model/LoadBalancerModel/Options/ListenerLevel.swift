@@ -3,6 +3,11 @@ import Primitives
 import RuleLanguage
 
 extension Listener {
+    /// The highest `head-size` that needs no protocol level 7.
+    public static let headSizeBelowLevel7: Int = 524_288
+    /// The highest `head-fields` that needs no protocol level 7.
+    public static let headFieldsBelowLevel7: Int = 250
+
     /// The protocol level that the listener and its servers need, or `floor` if that is higher.
     public func level(atLeast floor: UInt8) -> UInt8 {
         var level: UInt8 = Listener.options.level(of: self, atLeast: isPool ? max(floor, 3) : floor)

@@ -317,7 +317,7 @@ enum ListenerOptions {
                 """
         )
         .level(3, for: "more than 65536") { $0.headSize ?? 0 > 65_536 }
-        .level(7, for: "more than 524288") { $0.headSize ?? 0 > 524_288 }
+        .level(7, for: "more than \(Listener.headSizeBelowLevel7)") { $0.headSize ?? 0 > Listener.headSizeBelowLevel7 }
         .requiring(.httpMode),
         .optional(
             "head-fields",
@@ -330,7 +330,9 @@ enum ListenerOptions {
                 A request with more gets 431, and a response with more becomes 502.
                 """
         )
-        .level(7, for: "more than 250") { $0.headFields ?? 0 > 250 }
+        .level(7, for: "more than \(Listener.headFieldsBelowLevel7)") {
+            $0.headFields ?? 0 > Listener.headFieldsBelowLevel7
+        }
         .requiring(.httpMode),
     ]
 

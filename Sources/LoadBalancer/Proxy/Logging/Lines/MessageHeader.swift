@@ -5,15 +5,12 @@ import LoadBalancerModel
 struct MessageHeader {
     /// Who sends the lines.
     struct Origin {
-        let host: String
+        let host: String = String(decoding: HostName.current, as: UTF8.self)
         let process: Int32 = getpid()
         let tag: String
         let listener: String
 
         init(tag: String?, listener: String) {
-            var names: utsname = utsname()
-            uname(&names)
-            host = withUnsafeBytes(of: &names.nodename) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
             self.tag = tag ?? AccessLogSettings.defaultTag
             self.listener = listener
         }
