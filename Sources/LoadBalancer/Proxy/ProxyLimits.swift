@@ -48,6 +48,8 @@ enum ProxyLimits {
     static let readsPerTurn = 16
     /// Connections accepted before others get their turn.
     static let acceptsPerTurn = 64
+    /// The same for TLS, where each can cost a signature of several milliseconds; HAProxy's default `tune.maxaccept`.
+    static let handshakesPerTurn: Int = 4
     /// So many turns a socket has that is about to be closed: more than its queue holds.
     static let lastAcceptTurns = 128
     /// The least time for a whole check, in milliseconds, however short its interval is.

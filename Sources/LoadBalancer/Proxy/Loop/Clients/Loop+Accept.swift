@@ -13,7 +13,9 @@ extension Loop {
         let limit: Int32 = frontend.pointee.maxConnections
         let rateLimit: Int32 = isClosing || frontend.pointee.isDraining ? 0 : frontend.pointee.sessionRateLimit
         let rejects: Bool = listening.has(.virtual) && !lease.isHeld
-        for _ in 0..<ProxyLimits.acceptsPerTurn {
+        // Under overload, new clients wait in the backlog, so that those already accepted still get their responses.
+        let signs: Bool = !isClosing && listening.pointee.bind?.pointee.isEncrypted == true
+        for _ in 0..<(signs ? ProxyLimits.handshakesPerTurn : ProxyLimits.acceptsPerTurn) {
             var address: sockaddr_storage = sockaddr_storage()
             let outcome: Acceptor.Outcome =
                 if rejects {
