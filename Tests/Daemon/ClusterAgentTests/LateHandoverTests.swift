@@ -103,6 +103,15 @@ struct LateHandoverTests {
     }
 
     @Test
+    func `A process is replaced for its threads even if its executable cannot be read`() {
+        var watch = ProgramWatch(program: "/bin/sh")
+        let found = [(0, true), (1, false), (2, true)].map { second, isResized in
+            watch.newer(than: -1, orSame: isResized, now: Instant.zero + .seconds(second)) != nil
+        }
+        #expect(found == [false, false, true])
+    }
+
+    @Test
     func `A new program waits while the old one serves with a certificate that is no longer there`() throws {
         let directory = try TemporaryDirectory()
         let path = "\(directory)/a.pem"

@@ -59,8 +59,10 @@ struct ProgramWatch {
         nextLook = now + Self.interval
         let file = ProgramFile(path: program)
         defer { seen = file }
-        guard let file, file == seen, let running = ProgramFile(path: "/proc/\(process)/exe") else { return nil }
-        let isRunning = !orSame && running.isSame(as: file)
+        guard let file, file == seen else { return nil }
+        // Reading the link needs CAP_SYS_PTRACE, which a container lacks.
+        guard let isRunning: Bool = orSame ? false : ProgramFile(path: "/proc/\(process)/exe")?.isSame(as: file)
+        else { return nil }
         if file != refused?.file || isRunning { refused = nil }
         guard let refused else { return isRunning ? nil : file }
         return refused.retry.flatMap { now >= $0 ? file : nil }
