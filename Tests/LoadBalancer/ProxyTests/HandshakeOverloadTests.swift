@@ -2,6 +2,7 @@ import Foundation
 import LinuxIO
 import LoadBalancerModel
 import Primitives
+import Processes
 import ProxyControl
 import RuleLanguage
 import TestSupport
