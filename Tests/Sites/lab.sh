@@ -35,7 +35,7 @@ probed() {
   must within 60 on client test -s /run/probe.result
   read -r total failed outage < <(on client cat /run/probe.result)
   echo "$failed of $total requests failed, over $outage ms"
-  [ "$failed" = 0 ] || on client sed -n '1,3p; $p' /run/probe.failures
+  [ "$failed" = 0 ] || on client head -n 5 /run/probe.failures
 }
 
 # Usage: install_image ARCHIVE   A lab host may not create cgroups.
