@@ -52,13 +52,14 @@ upgrade-test: ground
 	Tests/Upgrade/run
 
 # Sends the same scripts to the last releases and to the working tree, and undoes their takeovers; fails if a script
-# breaks. Needs root. SCRIPTS=A..+N selects them. See docs/internals/former-releases.md.
+# breaks. Needs root. SCRIPTS=A..+N selects them, and JOBS=n sets the number of labs. See
+# docs/internals/former-releases.md.
 .PHONY: promises
 promises: FORMER = f804b3f4 ae9454c6
 promises: ground
 	@.ci/system-packages takeover
 	Tests/Upgrade/build $(FORMER)
-	HAVEN_BIN=.build-upgrade/new Tests/Promises/run $(or $(SCRIPTS),1001..+100)
+	HAVEN_BIN=.build-upgrade/new Tests/Promises/run $(if $(JOBS),--jobs $(JOBS)) $(or $(SCRIPTS),1001..+100)
 	Tests/Promises/takeover .build-upgrade/new $(FORMER:%=.build-upgrade/%-debug)
 
 # Installs the package on three QEMU guests with Debian's kernel and systemd, and tests a cluster there. Needs root.

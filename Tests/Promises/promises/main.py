@@ -3,18 +3,17 @@ import os
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
+from threading import Lock
 
 from endure.lab import SetupError
 from sequences.main import seed_range
-from sequences.state import NODES
 
 from . import script as scripts
 from .author import Author
 from .corrections import CORRECTIONS, correction
 from .judge import Difference, replay
+from .labs import Labs
 from .script import Script
 from .site import Site
 
@@ -27,6 +26,7 @@ MIXED_INTERVAL: int = 4
 # The modules that decide what a script's file contains.
 SCRIPT_SOURCES: tuple[str, ...] = ("author", "balancer", "script", "site")
 BREAK: str = "break"
+LABS_PER_PROCESSOR: int = 2
 # Whether these appear depends on the moment and the load, and not on the script.
 MOMENTARY_KEYS: tuple[str, ...] = (
     "status/findings",
@@ -47,16 +47,13 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--release", action="append", choices=RELEASES, help="only this release")
     parser.add_argument("--save", action="store_true", help=f"also record the scripts in {RECORDINGS}")
     parser.add_argument("--verbose", action="store_true", help="also print the corrections")
-    return parser.parse_args()
-
-
-@contextmanager
-def running(site: Site) -> Iterator[Site]:
-    try:
-        site.set_up()
-        yield site
-    finally:
-        site.control("down")
+    parser.add_argument("--jobs", type=int, help=f"labs at a time; {LABS_PER_PROCESSOR} per processor, 1 for recordings")
+    options: argparse.Namespace = parser.parse_args()
+    if options.jobs is None:
+        options.jobs = LABS_PER_PROCESSOR * len(os.sched_getaffinity(0)) if options.seeds else 1
+    if options.jobs < 1:
+        parser.error("--jobs must be at least 1")
+    return options
 
 
 def verdict(release: str, difference: Difference) -> str:
@@ -71,7 +68,8 @@ class Run:
     def __init__(self, options: argparse.Namespace, programs: Path, directory: Path) -> None:
         self._options: argparse.Namespace = options
         self._programs: Path = programs
-        self._directory: Path = directory
+        self._labs: Labs = Labs(directory, options.jobs)
+        self._lock: Lock = Lock()
         self.counts: Counter[str] = Counter()
         self.scripts: int = 0
         self.steps: int = 0
@@ -79,15 +77,9 @@ class Run:
     def compare(self, release: str) -> None:
         seeds: list[int] = [seed for each in self._options.seeds for seed in each]
         written: dict[int, Script] = self._write(release, seeds) if seeds else self._recorded(release)
-        with running(Site(f"new{release[0]}", self._programs, self._directory)) as site:
-            self._replay(release, written, site, "")
-        mixed: dict[int, Script] = {seed: written[seed] for seed in seeds if seed % MIXED_INTERVAL == 0}
-        if not mixed:
-            return
-        with running(Site(f"mix{release[0]}", self._built(release), self._directory)) as site:
-            for node in NODES[:-1]:
-                site.upgrade(node, self._programs)
-            self._replay(release, mixed, site, ", half-upgraded")
+        self._replay(release, written, is_mixed=False)
+        if mixed := {seed: written[seed] for seed in seeds if seed % MIXED_INTERVAL == 0}:
+            self._replay(release, mixed, is_mixed=True)
 
     @staticmethod
     def _built(release: str) -> Path:
@@ -104,35 +96,49 @@ class Run:
         """Keeps each script beside the release's programs, so that a second run only replays it."""
         files: dict[int, Path] = {seed: BUILDS / f"{release}-scripts/{seed}.jsonl" for seed in seeds}
         sources: float = max(Path(__file__).with_name(f"{name}.py").stat().st_mtime for name in SCRIPT_SOURCES)
+
+        def write(seed: int, site: Site) -> None:
+            scripts.save(Author(seed, site).write(), files[seed])
+            print(f"{release}, script {seed}: written", flush=True)
+
         if missing := [seed for seed, file in files.items() if not file.exists() or file.stat().st_mtime < sources]:
-            with running(Site(f"old{release[0]}", self._built(release), self._directory)) as site:
-                for seed in missing:
-                    scripts.save(Author(seed, site).write(), files[seed])
+            self._labs.run(f"o{release[0]}", self._built(release), missing, write)
         written: dict[int, Script] = {seed: scripts.load(file) for seed, file in files.items()}
         for seed in seeds if self._options.save else []:
             scripts.save(written[seed], RECORDINGS / release / f"{seed}.jsonl")
         return written
 
-    def _replay(self, release: str, written: dict[int, Script], site: Site, variant: str) -> None:
+    def _replay(self, release: str, written: dict[int, Script], is_mixed: bool) -> None:
+        variant: str = ", half-upgraded" if is_mixed else ""
         seen: set[str] = set()
-        for seed, script in written.items():
-            self.scripts += 1
-            for differences in replay(script, site):
-                self.steps += 1
-                for difference in differences:
-                    outcome: str = verdict(release, difference)
-                    self.counts[outcome] += 1
-                    if outcome.startswith(BREAK) or self._options.verbose:
-                        print(f"{release}, script {seed}{variant}, {outcome}: {difference.step.title}")
-                        print(f"  {difference.describe()}", flush=True)
+
+        def run(seed: int, site: Site) -> None:
+            steps: list[list[Difference]] = list(replay(written[seed], site))
             # The proxy's counters reach the status a moment after the last step.
             site.look()
-            seen |= site.keys
+            with self._lock:
+                seen.update(site.keys)
+                self._judge(release, f"script {seed}{variant}", steps)
+
+        if is_mixed:
+            self._labs.run(f"m{release[0]}", self._built(release), list(written), run, upgrade=self._programs)
+        else:
+            self._labs.run(f"n{release[0]}", self._programs, list(written), run)
         for key in sorted({key for script in written.values() for key in script.keys} - seen):
             if key.startswith(MOMENTARY_KEYS):
                 continue
             self.counts[f"{BREAK}: JSON key"] += 1
             print(f"{release}{variant}, {BREAK}: no script has seen the JSON key {key}", flush=True)
+
+    def _judge(self, release: str, name: str, steps: list[list[Difference]]) -> None:
+        self.scripts += 1
+        self.steps += len(steps)
+        for difference in (each for step in steps for each in step):
+            outcome: str = verdict(release, difference)
+            self.counts[outcome] += 1
+            if outcome.startswith(BREAK) or self._options.verbose:
+                print(f"{release}, {name}, {outcome}: {difference.step.title}\n  {difference.describe()}")
+        print(f"{release}, {name}: compared {len(steps)} steps", flush=True)
 
 
 def check_corrections() -> None:
