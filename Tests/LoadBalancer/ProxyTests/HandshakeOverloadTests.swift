@@ -15,10 +15,7 @@ struct HandshakeOverloadTests {
     func `A connected client is served before a backlog of new ones`() throws {
         let (authority, endpoint) = (try TestAuthority(), try TestNet.freeEndpoint())
         let proxy = try TestProxy(programWith: 1024, threads: 1)
-        let file = try authority.certificate("a.test")
-        var planned = PlannedListener(.test(endpoint, []) { $0.tls = ListenerTLS(certificates: [file.path]) })
-        let key = Secret(String(repeating: "11", count: PlannedTLS.ticketKeyBytes))
-        planned.tls = PlannedTLS(certificates: [file], ticketKeys: [key])
+        var planned = try authority.securing(.test(endpoint, []))
         planned.listener[.tcpRequest] = ["connection track-sc0 src"]
         planned.listener[.httpRequest] = ["return hdr X-Accepted %[sc_conn_cur(0)]"]
         planned.listener.rules?.counterTable = CounterTableSettings(size: 10, columns: [.init(.currentConnections)])

@@ -30,12 +30,9 @@ final class SingleServerRig {
         planned.listener.timeouts.connect = 10_000
         planned.listener.servers = [Server(name: "s", endpoint: upstream)]
         if let authority {
-            var back = PlannedListener(.test(upstream, [], mode: .tcp))
+            var back = try authority.securing(.test(upstream, [], mode: .tcp))
             back.listener.servers = [Server(name: "s", endpoint: server)]
             back.listener.timeouts.connect = 10_000
-            back.listener.tls = ListenerTLS(certificates: ["/a.pem"])
-            back.tls = PlannedTLS(certificates: [try authority.certificate("a.test")])
-            back.tls?.ticketKeys = [Secret(String(repeating: "11", count: PlannedTLS.ticketKeyBytes))]
             try terminator?.apply([back])
             (planned.listener.tls, planned.tls) = (back.listener.tls, back.tls)
             planned.listener.servers[0].tls = ServerTLS()

@@ -19,12 +19,7 @@ struct TLSEndTests {
     }
 
     private func listen(_ mode: ListenerMode, verifies: Bool = false) throws {
-        let file = try authority.certificate("a.test")
-        var planned = PlannedListener(
-            .test(endpoint, proxy.origins, mode: mode) { $0.tls = ListenerTLS(certificates: [file.path]) }
-        )
-        let key = Secret(String(repeating: "11", count: PlannedTLS.ticketKeyBytes))
-        planned.tls = PlannedTLS(certificates: [file], ticketKeys: [key])
+        var planned = try authority.securing(.test(endpoint, proxy.origins, mode: mode))
         if verifies {
             planned.listener.tls?.verify = .required
             planned.tls?.authority = try authority.own

@@ -11,7 +11,7 @@ import Testing
 struct TLSTests {
     private let authority: TestAuthority
     private let proxies = ProxyKeeper()
-    private static let keys = [Secret(String(repeating: "11", count: PlannedTLS.ticketKeyBytes))]
+    private static let keys = [TestAuthority.ticketKey()]
 
     init() throws { authority = try TestAuthority() }
 
@@ -291,7 +291,7 @@ struct TLSTests {
     @Test
     func `A session goes on at another proxy with the same keys, and at no other listener`() throws {
         let file = try authority.certificate("a.test")
-        let keys = ["11", "22", "33"].map { Secret(String(repeating: $0, count: PlannedTLS.ticketKeyBytes)) }
+        let keys = ["11", "22", "33"].map(TestAuthority.ticketKey)
         let (_, first, _) = try start([file], ticketKeys: keys)
         // A day later the key of today opens, and another one seals.
         let (_, second, _) = try start([file], ticketKeys: [keys[1], keys[0], keys[2]])

@@ -1,6 +1,7 @@
 import CLinux
 import CTLS
 import LinuxIO
+import LoadBalancerModel
 import Primitives
 import Processes
 import ProxyControl
@@ -46,6 +47,19 @@ final class TestAuthority {
         let file = PlannedFile(path: path("\(name).pem"), content: whole)
         try write(whole, to: file.path)
         return file
+    }
+
+    static func ticketKey(_ byte: String = "11") -> Secret {
+        Secret(String(repeating: byte, count: PlannedTLS.ticketKeyBytes))
+    }
+
+    /// The listener with a certificate for a.test and a ticket key.
+    func securing(_ listener: Listener) throws -> PlannedListener {
+        let file = try certificate("a.test")
+        var planned = PlannedListener(listener)
+        planned.listener.tls = ListenerTLS(certificates: [file.path])
+        planned.tls = PlannedTLS(certificates: [file], ticketKeys: [Self.ticketKey()])
+        return planned
     }
 
     /// Its own certificate, for whoever shall believe it.
