@@ -7,4 +7,6 @@ enum HostName {
         uname(&names)
         return withUnsafeBytes(of: &names.nodename) { Array($0.prefix { $0 != 0 }) }
     }
+
+    static var text: String { String(decoding: current, as: UTF8.self) }
 }

@@ -76,7 +76,7 @@ struct DRBDHandler {
             for bar in bars where !disks.areInSync { try commit(.set(bar, source: own)) }
             // A resync that ended meanwhile found no bar to lift.
             let obsolete: [PromotionBar] =
-                (try? readDisks(disk, file)).map { caughtUp(bars, disk, DRBDDisks($0), facts) } ?? []
+                (try? DRBDDisks(readDisks(disk, file))).map { caughtUp(bars, $0, peers(of: disk, $0), facts) } ?? []
             if !obsolete.isEmpty { try commit(.lift(obsolete)) }
             if obsolete == bars { throw Refusal("the replicas are in sync again") }
             let barred: [NodeName] = zip(stale, bars).filter { !obsolete.contains($1) }.map(\.0.name)
@@ -101,8 +101,9 @@ struct DRBDHandler {
         var (obsolete, liftsImported): ([PromotionBar], Bool) = (bars, !imported.isEmpty)
         if !isForced {
             let disks: DRBDDisks = DRBDDisks(try readDisks(disk, file))
-            obsolete = caughtUp(bars, disk, disks, facts)
-            liftsImported = liftsImported && areAllInSync(disk, disks)
+            let peers: DRBDPeers? = peers(of: disk, disks)
+            obsolete = caughtUp(bars, disks, peers, facts)
+            liftsImported = liftsImported && areAllInSync(disks, peers)
         }
         guard !obsolete.isEmpty || liftsImported else {
             throw Refusal("a replica is not up to date yet; --force allows its promotion, and loses the newer writes")
@@ -128,21 +129,21 @@ struct DRBDHandler {
     }
 
     /// Whether every member that is meant to have a disk is up to date.
-    private func areAllInSync(_ disk: String, _ disks: DRBDDisks) -> Bool {
-        disks.areInSync || disks.isUpToDate && peers(of: disk, disks)?.areUpToDateOrClients == true
+    private func areAllInSync(_ disks: DRBDDisks, _ peers: DRBDPeers?) -> Bool {
+        disks.areInSync || disks.isUpToDate && peers?.areUpToDateOrClients == true
     }
 
     /// The bars of nodes that are in sync now with a replica that has every write.
     private func caughtUp(
         _ bars: [PromotionBar],
-        _ disk: String,
         _ disks: DRBDDisks,
+        _ peers: DRBDPeers?,
         _ facts: ClusterFacts
     ) -> [PromotionBar] {
         if disks.areInSync { return bars }
         guard disks.isUpToDate, let own: NodeID = facts.nodes.first(where: { $0.name == facts.node })?.id
         else { return [] }
-        guard let peers: DRBDPeers = peers(of: disk, disks) else {
+        guard let peers else {
             // A barred peer may be the one without a disk.
             return bars.filter { $0.node == own && disks.areInSyncOrDiskless }
         }

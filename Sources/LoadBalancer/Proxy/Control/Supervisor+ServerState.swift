@@ -18,7 +18,7 @@ extension Supervisor {
             "address=\(isUnix ? "unix" : live.configuration.endpoint.address.description)",
             "port=\(isUnix ? "" : String(live.configuration.endpoint.port))",
             "name=\(pool.planned.listener.name)/\(live.configuration.name)",
-            "node=\(String(decoding: HostName.current, as: UTF8.self))",
+            "node=\(HostName.text)",
             "weight=\(live.condition.weight)/\(weights)",
             "scur=\(threads.connections(to: server))/\(sessions)",
             "qcur=\(live.limit == nil ? 0 : threads.places.waiting(for: server))",

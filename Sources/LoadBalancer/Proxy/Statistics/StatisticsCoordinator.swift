@@ -79,7 +79,7 @@ final class StatisticsCoordinator {
     private static func describeProcess(threads: Int) -> ProcessStatistics {
         var process: ProcessStatistics = ProcessStatistics()
         process.version = String(BuildVersion.text().prefix { $0 != " " })
-        process.node = String(decoding: HostName.current, as: UTF8.self)
+        process.node = HostName.text
         // A package dates its files with its release.
         var (file, day): (stat, tm) = (stat(), tm())
         _ = stat("/proc/self/exe", &file)

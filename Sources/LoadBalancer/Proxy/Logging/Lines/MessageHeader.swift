@@ -5,7 +5,7 @@ import LoadBalancerModel
 struct MessageHeader {
     /// Who sends the lines.
     struct Origin {
-        let host: String = String(decoding: HostName.current, as: UTF8.self)
+        let host: String = HostName.text
         let process: Int32 = getpid()
         let tag: String
         let listener: String
