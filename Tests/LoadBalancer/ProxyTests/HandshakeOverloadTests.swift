@@ -41,4 +41,22 @@ struct HandshakeOverloadTests {
         #expect(accepted < 16)
         #expect(try proxy.eventually { $0.listeners[0].accepted == 1 + backlog.count })
     }
+
+    @Test
+    func `A drain waits for the first request after a slow handshake`() throws {
+        let (authority, endpoint) = (try TestAuthority(), try TestNet.freeEndpoint())
+        let proxy = try TestProxy(programWith: 1024, threads: 1)
+        try proxy.apply([try authority.securing(.test(endpoint, []))])
+        var query = DrainQuery()
+        query.addresses = [endpoint.address]
+        // On a busy host, the query can come too late for one client.
+        try waitUntil("a client counts as new after its handshake") {
+            let client = try TestClient(endpoint)
+            defer { withExtendedLifetime(client) {} }
+            letTimePass(.milliseconds(DrainLimits.freshConnection + 200))
+            try client.encrypt(authority.clientContext())
+            let load = try proxy.client.drain(query, deadline: TestProxy.soon).clients
+            return load.requests == 1 && load.oldest ?? .max < DrainLimits.freshConnection
+        }
+    }
 }

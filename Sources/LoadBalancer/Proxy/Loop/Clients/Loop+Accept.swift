@@ -141,6 +141,8 @@ extension Loop {
         if routes.frontend(of: client).pointee.filtersConnections, !passesRules(client, at: .session) { return }
         counters.traffic[.frontend(client.pointee.listener)].add(.admitted)
         guard client.has(.http) else { return startSession(client) }
+        // A drain waits for the first request from now on, however long the handshake took.
+        client.pointee.started = now
         if client.has(.http2) { return startClientConnection(client) }
         client.pointee.awaitRequest()
         wheel.set(client, now + routes.frontend(of: client).pointee.request)

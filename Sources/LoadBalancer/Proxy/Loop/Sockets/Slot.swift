@@ -147,7 +147,7 @@ struct Slot {
     var way: UInt32 = 0
     /// Server: when the connection was opened, or became idle.
     ///
-    /// Client: when its last stream or its lingering began.
+    /// Client: when it was accepted, it could first send a request, or its last stream or its lingering began.
     var started: Int64 = 0
     /// Client: how long after `started` the last response head arrived; -1 for never.
     var answered: Int32 = -1
