@@ -251,6 +251,7 @@ chaos: ground
 # copied to Tests/Tools/FuzzingTests/Corpus.
 fuzz: ground
 	@ls Tests/Tools/FuzzingTests/Corpus | grep -qx "$(PARSER)" || { echo "PARSER= one of:" $$(ls Tests/Tools/FuzzingTests/Corpus); exit 1; }
+	@packaging/invalidate-dependents .build-fuzz/release
 	HAVEN_FUZZ=1 $(SWIFT) build -c release --scratch-path .build-fuzz --sanitize fuzzer -Xswiftc -sanitize=fuzzer,address --product fuzz
 	@mkdir -p .build-fuzz/corpus/$(PARSER) .build-fuzz/broken
 	FUZZ_PARSER=$(PARSER) ASAN_OPTIONS=detect_leaks=0 .build-fuzz/release/fuzz -max_total_time=$(or $(SECONDS),60) -max_len=4096 \
@@ -279,6 +280,7 @@ partitions: simulator
 .PHONY: simulator
 simulator: export HAVEN_PLANTED_BUGS = 1
 simulator: ground
+	@packaging/invalidate-dependents .build-simulate/release
 	$(SWIFT) build -c release --product simulate --scratch-path .build-simulate --static-swift-stdlib \
 	  --experimental-lto-mode full -Xswiftc -use-ld=lld -Xswiftc -enforce-exclusivity=unchecked
 
