@@ -331,7 +331,8 @@ bench-lb: proxy-bench
 bench: WORKLOADS ?= 128,browser
 bench: bench-lb
 
-# Compares haven-proxy's instructions per request with docs/instructions.txt, which SAVE=1 rewrites. Needs valgrind.
+# Compares haven-proxy's instructions per request with Sources/Tools/bench/instructions.txt, which SAVE=1 rewrites.
+# Needs valgrind.
 bench-instructions: proxy-bench
 	$(PACKAGE_BUILD)/release/bench instructions $(if $(SAVE),--save yes) $(if $(WORKLOADS),--workloads $(WORKLOADS))
 

@@ -41,8 +41,8 @@ func shell(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
 }
 
 /// An executable: wiring, arguments, exit codes.
-func program(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, swiftSettings: shared)
+func program(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
+    .executableTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: shared)
 }
 
 /// `exclude` names folders of data that the tests read where they stand.
@@ -641,7 +641,8 @@ targets += group(
             [
                 "AdminAPI", "AdminIO", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "Lab", "LinuxIO",
                 "LoadBalancerModel", "Primitives", "Processes", "ProxyControl", "RuleLanguage", "Store", "TLSClient",
-            ]
+            ],
+            exclude: ["instructions.txt"]
         ),
         program("manpages", [argumentParser]),
         tests("LabTests", ["Lab", "LinuxIO", "Primitives", "Processes", "TestSupport"]),

@@ -10,7 +10,7 @@ import Processes
 /// one of the event loop under valgrind, so that beginning and end cancel out.
 struct InstructionBenchmark {
     private var workloads = "128,browser,kolla,osa,log,16k,1m,conn,tls-128,tls-handshake,h2,h2-h2"
-    private var counts = "docs/instructions.txt"
+    private var counts = "Sources/Tools/bench/instructions.txt"
     private var saves = false
     private var proxy = Programs.beside("haven-proxy")
 
