@@ -49,8 +49,11 @@ enum ClusterMembership {
     static func noteLimitOfPair(_ nodes: [Node], _ session: Session) {
         guard nodes.count(where: \.role.votes) == 2 else { return }
         session.printError(
-            "note: two nodes fail over only with fence devices; for virtual IPs without them, set up with "
-                + "--last-node-serves, or run: haven property set last-node-serves=true"
+            """
+            note: two nodes do not fail over until you choose how; see docs/guide/two-nodes.md
+              for virtual IPs and the load balancer: haven property set last-node-serves=true
+              for data: add fence devices (haven stonith create) and a witness (haven node add NODE --role witness)
+            """
         )
     }
 
