@@ -1,4 +1,4 @@
-"""Everyday events under keepalived, Pacemaker and Haven: measures them, and writes the table of the README."""
+"""Everyday events under keepalived, Pacemaker and Haven: measures them, and writes the tables of the manual."""
 
 import re
 from collections.abc import Callable, Sequence
@@ -18,7 +18,8 @@ from .sites import COMPARED_SITES, Site
 RUNS: int = 3
 DIRECTORY: Path = Path(__file__).with_name("compared")
 README: Path = Path(__file__).parents[3] / "README.md"
-TABLE: re.Pattern[str] = re.compile(r"(?s)(?<=<!-- make comparison -->\n).*(?=<!-- end -->)")
+BENCHMARKS: Path = README.parent / "docs/benchmarks.md"
+TABLE: re.Pattern[str] = re.compile(r"(?s)(?<=<!-- make comparison -->\n).*?(?=<!-- end -->)")
 KNOWN: dict[str, Fault] = {fault.name: fault for fault in FAULTS}
 # The title, the fault and its target.
 EVENTS: tuple[tuple[str, Fault, str], ...] = (
@@ -31,6 +32,8 @@ EVENTS: tuple[tuple[str, Fault, str], ...] = (
     ("Standby", KNOWN["routine/standby"], "holder"),
     ("Rolling reboot", Fault("power/rolling-reboot", seconds=3), "all"),
 )
+# The README shows these, and the one in which Haven is worst.
+HEADLINES: tuple[str, ...] = ("Power loss", "Balancer crash", "Rolling reboot")
 
 
 @dataclass(frozen=True)
@@ -78,9 +81,17 @@ def measure(campaign: Campaign, jobs: int, is_recording: bool) -> None:
         list(pool.map(work, sorted(COLUMNS, key=lambda column: not column.site.has_pacemaker)))
 
 
+def outage(runs: Sequence[Harm]) -> float:
+    return median(run.outage for run in runs)
+
+
+def brief(runs: Sequence[Harm]) -> str:
+    return f"{outage(runs):.1f} s, {median(run.failed for run in runs):g} failed"
+
+
 def summary(runs: Sequence[Harm]) -> str:
     """Medians, and the harm that any run had."""
-    words = [f"{median(run.outage for run in runs):.1f} s"]
+    words = [brief(runs)]
     if cut := median(run.cut for run in runs):
         words.append(f"{cut:g} cut")
     marks: dict[str, Callable[[Harm], bool]] = {
@@ -94,28 +105,60 @@ def summary(runs: Sequence[Harm]) -> str:
     return ", ".join(words)
 
 
-def tables(stored: dict[bool, Results]) -> str:
-    def text(column: Column, fault: Fault, target: str) -> str:
-        cell = column.cell(fault, target)
-        if len(runs := stored[column.with_haven].runs(cell)) != RUNS:
-            raise SetupError(f"{cell.name} under {column.title} has {len(runs)} of {RUNS} runs; run make comparison")
-        return summary(runs)
+class Report:
+    """The stored runs, which must be complete and of one build."""
 
-    cells = [column.cell(fault, target) for column in COLUMNS for _, fault, target in EVENTS]
-    if len(builds := stored[True].versions(cells)) > 1:
-        raise SetupError(f"the results are from several builds ({', '.join(builds)}); run make comparison")
-    lines: list[str] = []
-    for heading, is_fenced in (("Without fencing", False), ("With fencing", True)):
-        columns = [column for column in COLUMNS if column.site.is_fenced == is_fenced]
-        lines += ["", f"| {heading} | {' | '.join(each.title for each in columns)} |", "|---" * (len(columns) + 1) + "|"]
-        for title, fault, target in EVENTS:
-            lines.append(f"| {title} | {' | '.join(text(column, fault, target) for column in columns)} |")
-    return "\n".join(lines) + "\n\n"
+    def __init__(self, stored: dict[bool, Results]) -> None:
+        self._runs: dict[tuple[str, bool, str], list[Harm]] = {}
+        for column in COLUMNS:
+            for title, fault, target in EVENTS:
+                cell = column.cell(fault, target)
+                if len(runs := stored[column.with_haven].runs(cell)) != RUNS:
+                    count = f"{len(runs)} of {RUNS} runs"
+                    raise SetupError(f"{cell.name} under {column.title} has {count}; run make comparison")
+                self._runs[column.site.name, column.with_haven, title] = runs
+        cells = [column.cell(fault, target) for column in COLUMNS for _, fault, target in EVENTS]
+        if len(builds := stored[True].versions(cells)) > 1:
+            raise SetupError(f"the results are from several builds ({', '.join(builds)}); run make comparison")
+        self._source: str = f"Medians of {RUNS} runs of {builds[0].partition(' (')[0]}."
+
+    def full(self) -> str:
+        lines: list[str] = []
+        for heading, is_fenced in (("Without fencing", False), ("With fencing", True)):
+            columns = {column.title: column for column in COLUMNS if column.site.is_fenced == is_fenced}
+            lines += self._table(heading, columns, {title: title for title, _, _ in EVENTS}, summary)
+        return "\n".join([*lines, "", self._source, "", ""])
+
+    def short(self) -> str:
+        """Default timers only. The worst event is that in which Haven falls furthest behind, with any timers."""
+
+        def lag(title: str) -> float:
+            names = [site.name for site in COMPARED_SITES]
+            return max(outage(self._runs[name, True, title]) - outage(self._runs[name, False, title]) for name in names)
+
+        worst = max((title for title, _, _ in EVENTS), key=lag)
+        rows = {title: title for title in HEADLINES} | {worst: f"{worst} (Haven's worst)"}
+        columns: dict[str, Column] = {}
+        for site in sorted((site for site in COMPARED_SITES if site.profile == "lan"), key=lambda site: site.is_fenced):
+            old = Column(site, with_haven=False)
+            columns |= {old.title: old, "Haven" + " with fencing" * site.is_fenced: Column(site, with_haven=True)}
+        return "\n".join([*self._table("Event", columns, rows, brief), "", self._source, "", ""])
+
+    def _table(
+        self, heading: str, columns: dict[str, Column], rows: dict[str, str], text: Callable[[Sequence[Harm]], str]
+    ) -> list[str]:
+        lines = ["", f"| {heading} | {' | '.join(columns)} |", "|---" * (len(columns) + 1) + "|"]
+        for title, label in rows.items():
+            cells = (text(self._runs[each.site.name, each.with_haven, title]) for each in columns.values())
+            lines.append(f"| {label} | {' | '.join(cells)} |")
+        return lines
 
 
 def publish() -> str:
-    text, page = tables(load(DIRECTORY)), README.read_text()
-    if not TABLE.search(page):
-        raise SetupError(f"{README} lacks the lines <!-- make comparison --> and <!-- end -->")
-    README.write_text(TABLE.sub(lambda _: text, page))
-    return text
+    report = Report(load(DIRECTORY))
+    for path, text in ((README, report.short()), (BENCHMARKS, report.full())):
+        page = path.read_text()
+        if not (old := TABLE.search(page)):
+            raise SetupError(f"{path} lacks the lines <!-- make comparison --> and <!-- end -->")
+        path.write_text(page[: old.start()] + text + page[old.end() :])
+    return report.full()

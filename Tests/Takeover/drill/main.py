@@ -40,8 +40,8 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--record", action="store_true", help="measure the old stack again")
     parser.add_argument("--list", action="store_true", help="print the cells and run nothing")
     parser.add_argument("--prove", action="store_true", help="show that each kind of harm is noticed")
-    parser.add_argument("--compare", action="store_true", help="measure the everyday events for the README's table")
-    parser.add_argument("--table", action="store_true", help="only write that table, from the stored results")
+    parser.add_argument("--compare", action="store_true", help="measure the everyday events for the manual's tables")
+    parser.add_argument("--table", action="store_true", help="only write those tables, from the stored results")
     parser.add_argument("--standby", action="store_true", help="compare forecasts with failovers; events are defects")
     options = parser.parse_args()
     if options.jobs < 1:

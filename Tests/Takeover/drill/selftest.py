@@ -41,21 +41,36 @@ class StandbyTests(unittest.TestCase):
 
 class ComparisonTests(unittest.TestCase):
     def test_a_cell_has_medians_and_the_harm_of_any_run(self) -> None:
-        runs = [Harm(9, cut=3, owners=0.5), Harm(1, cut=0, fenced=1, owners=20), Harm(2, cut=1, fenced=1)]
-        self.assertEqual(comparison.summary(runs), "2.0 s, 1 cut, two owners in 1 of 3, fenced in 2 of 3")
-        self.assertEqual(comparison.summary([Harm(0.14, operator=True)] * 3), "0.1 s, needs an operator")
+        runs = [Harm(9, 70, cut=3, owners=0.5), Harm(1, 5, cut=0, fenced=1, owners=20), Harm(2, 1, cut=1, fenced=1)]
+        self.assertEqual(comparison.summary(runs), "2.0 s, 5 failed, 1 cut, two owners in 1 of 3, fenced in 2 of 3")
+        self.assertEqual(comparison.summary([Harm(0.14, operator=True)] * 3), "0.1 s, 0 failed, needs an operator")
 
     def test_the_table_needs_all_runs_of_one_build(self) -> None:
         with tempfile.TemporaryDirectory() as directory:
-            stored = comparison.load(Path(directory))
-            for column in comparison.COLUMNS:
-                for _, fault, target in comparison.EVENTS:
-                    stored[column.with_haven].store(cell := column.cell(fault, target), "one", [Harm(1)] * 3)
-            self.assertEqual(comparison.tables(stored).count("1.0 s"), 64)
+            stored = self.equal_runs(directory)
+            self.assertEqual(comparison.Report(stored).full().count("1.0 s"), 64)
+            cell = comparison.COLUMNS[-1].cell(*comparison.EVENTS[-1][1:])
             for build, runs, message in (("one", 2, "has 2 of 3 runs"), ("two", 3, "several builds")):
                 stored[True].store(cell, build, [Harm(1)] * runs)
                 with self.assertRaisesRegex(SetupError, message):
-                    comparison.tables(stored)
+                    comparison.Report(stored)
+
+    def test_the_short_table_shows_where_haven_is_furthest_behind(self) -> None:
+        for title, fault, target in comparison.EVENTS:
+            with tempfile.TemporaryDirectory() as directory:
+                stored = self.equal_runs(directory)
+                stored[True].store(comparison.COLUMNS[-1].cell(fault, target), "one", [Harm(2)] * 3)
+                rows = [line.split(" | ")[0][2:] for line in comparison.Report(stored).short().splitlines()[3:-3]]
+                others = [each for each in comparison.HEADLINES if each != title]
+                self.assertCountEqual(rows, [*others, f"{title} (Haven's worst)"])
+
+    @staticmethod
+    def equal_runs(directory: str) -> dict[bool, Results]:
+        stored = comparison.load(Path(directory))
+        for column in comparison.COLUMNS:
+            for _, fault, target in comparison.EVENTS:
+                stored[column.with_haven].store(column.cell(fault, target), "one", [Harm(1)] * 3)
+        return stored
 
 
 class VerdictTests(unittest.TestCase):
