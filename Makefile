@@ -58,9 +58,9 @@ upgrade-test: ground
 promises: FORMER = f804b3f4 ae9454c6
 promises: ground
 	@.ci/system-packages takeover
-	Tests/Upgrade/build $(FORMER)
+	CONFIGURATION=$(CONFIGURATION) Tests/Upgrade/build $(FORMER)
 	HAVEN_BIN=.build-upgrade/new Tests/Promises/run $(if $(JOBS),--jobs $(JOBS)) $(or $(SCRIPTS),1001..+100)
-	Tests/Promises/takeover .build-upgrade/new $(FORMER:%=.build-upgrade/%-debug)
+	Tests/Promises/takeover .build-upgrade/new $(FORMER:%=.build-upgrade/%-$(CONFIGURATION))
 
 # Installs the package on three QEMU guests with Debian's kernel and systemd, and tests a cluster there. Needs root.
 vm-lab: package
@@ -106,8 +106,9 @@ drill-standby: ground $(if $(HAVEN_BIN),,build)
 	HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" Tests/Takeover/run-drill --standby --sites '$(SITES)' --events '$(EVENTS)' \
 	  $(if $(JOBS),--jobs $(JOBS)) $(if $(RESULTS),--results '$(RESULTS)')
 
-# Measures eight everyday events under keepalived, Pacemaker and Haven, and writes the table in README.md. Needs root and
-# an idle host; the same command resumes. RECORD=1 measures the old stacks again too. Takes HAVEN_BIN.
+# Measures eight everyday events under keepalived, Pacemaker and Haven, and writes the tables in README.md and
+# docs/benchmarks.md. Needs root and an idle host; the same command resumes. RECORD=1 measures the old stacks again too.
+# Takes HAVEN_BIN.
 .PHONY: comparison
 comparison: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover drill
@@ -209,6 +210,17 @@ test: ground
 	@PYTHONPATH=Tests/Endure:Tests/Takeover /usr/bin/python3 -B -m unittest --quiet endure.selftest drill.selftest
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
 
+# Compiles file by file, as `swift build` and editors do, and not by whole modules as CI does: first everything, and then
+# after a change. The programs must start both times.
+.PHONY: incremental-build
+incremental-build: BUILD = $(SWIFT) build --build-tests --scratch-path .build-incremental && \
+  for program in haven havend haven-proxy; do .build-incremental/debug/$$program --version || exit; done
+incremental-build: ground
+	rm -rf .build-incremental
+	$(BUILD)
+	touch Sources/Base/Primitives/Secret.swift
+	$(BUILD)
+
 # The randomized tests at full length; `make test` runs short versions. SEED=n selects other faults.
 test-long: export HAVEN_LONG_TESTS = 1
 test-long: export HAVEN_FAULT_SECONDS = 300
@@ -285,15 +297,13 @@ simulator: ground
 	  --experimental-lto-mode full -Xswiftc -use-ld=lld -Xswiftc -enforce-exclusivity=unchecked
 
 # Measures the cost of an idle agent in clusters of 5 and 32 nodes, all on this host in a private network.
-bench-heartbeat: ground
-	packaging/build $(PACKAGE_BUILD) bench havend
+bench-heartbeat: agent-bench
 	$(PACKAGE_BUILD)/release/bench heartbeat
 
 # Measures how long three real agents take to detect a dead one, RUNS (10) times in the profiles lan and fast;
 # PROFILE=fast|lan|wan selects one. NODES=n sets the cluster size: all agents run on this host at real-time priority,
 # and 32 saturate it.
-bench-detection: ground
-	packaging/build $(PACKAGE_BUILD) bench havend
+bench-detection: agent-bench
 	$(PACKAGE_BUILD)/release/bench detection $(if $(NODES),--nodes $(NODES)) $(if $(PROFILE),--profile $(PROFILE)) $(if $(RUNS),--runs $(RUNS))
 
 # Times the scheduler with 1,000 and 10,000 resources, and crm_simulate if it is installed.
@@ -337,8 +347,7 @@ bench-instructions: proxy-bench
 	$(PACKAGE_BUILD)/release/bench instructions $(if $(SAVE),--save yes) $(if $(WORKLOADS),--workloads $(WORKLOADS))
 
 # Times configuration changes in haven-proxy and a three-node cluster with 10,000 servers in 1,000 pools. Needs root.
-bench-changes: proxy-bench
-	packaging/build $(PACKAGE_BUILD) havend
+bench-changes: proxy-bench agent-bench
 	$(PACKAGE_BUILD)/release/bench changes
 
 # Times scrapes of 1,000 servers from haven-proxy and from HAProxy. Needs root.
@@ -346,7 +355,9 @@ bench-changes: proxy-bench
 bench-scrape: proxy-bench
 	$(PACKAGE_BUILD)/release/bench scrape
 
-.PHONY: proxy-bench
+.PHONY: agent-bench proxy-bench
+agent-bench: ground
+	packaging/build $(PACKAGE_BUILD) bench havend
 proxy-bench: ground
 	packaging/build $(PACKAGE_BUILD) bench haven-proxy
 

@@ -66,6 +66,8 @@ let sockets: Target.Dependency = .product(name: "FlyingSocks", package: "FlyingF
 
 // Compiled into the proxy, so that no file has to be installed beside it.
 let dashboardPage: [Resource] = [.embedInCode("Page")]
+// What `bench instructions` compares with.
+let instructionCounts: [String] = ["instructions.txt"]
 
 // The groups from the bottom up. Apart from tests, a target depends only on targets that are declared before it
 // (TidyTests checks that).
@@ -642,7 +644,7 @@ targets += group(
                 "AdminAPI", "AdminIO", "Bytes", "CLinux", "CTLS", "ClusterModel", "ClusterSetup", "Lab", "LinuxIO",
                 "LoadBalancerModel", "Primitives", "Processes", "ProxyControl", "RuleLanguage", "Store", "TLSClient",
             ],
-            exclude: ["instructions.txt"]
+            exclude: instructionCounts
         ),
         program("manpages", [argumentParser]),
         tests("LabTests", ["Lab", "LinuxIO", "Primitives", "Processes", "TestSupport"]),

@@ -6,11 +6,12 @@ import json
 import os
 import signal
 import subprocess
+import sys
 import time
 from dataclasses import asdict
 from pathlib import Path
 
-from . import process
+from . import page, process
 from .results import Result, Verdict, judge, table, worst
 from .steps import ROOT, Step, all_steps
 
@@ -28,7 +29,12 @@ def parse_arguments(steps: list[Step]) -> argparse.Namespace:
     parser.add_argument("steps", nargs="*", help=f"the steps to run, by default all: {', '.join(known)}")
     parser.add_argument("--resume", action="store_true", help="leave out steps that have passed with these sources")
     parser.add_argument("--timeout", type=int, default=DEFAULT_TIMEOUT, help="seconds after which a call of make fails")
+    parser.add_argument("--publish", type=Path, metavar="CLONE", help="only copy a clone's results to the manual")
     arguments: argparse.Namespace = parser.parse_args()
+    if arguments.publish:
+        if not (arguments.publish / LOGS).is_dir():
+            parser.error(f"{arguments.publish} has no {LOGS}; run make release-check there first")
+        return arguments
     arguments.steps = " ".join(arguments.steps).replace(",", " ").split() or known
     if unknown := [name for name in arguments.steps if name not in known]:
         parser.error(f"there is no step {unknown[0]}; the steps are: {', '.join(known)}")
@@ -43,6 +49,12 @@ def parse_arguments(steps: list[Step]) -> argparse.Namespace:
 def main() -> int:
     steps: list[Step] = all_steps()
     arguments: argparse.Namespace = parse_arguments(steps)
+    if arguments.publish:
+        try:
+            print(page.publish(steps, stored_results(arguments.publish / LOGS)))
+        except page.PageError as error:
+            sys.exit(f"release-check: {error}")
+        return 0
     os.chdir(ROOT)
     LOGS.mkdir(exist_ok=True)
     for number in (signal.SIGTERM, signal.SIGHUP):
@@ -75,21 +87,22 @@ def run(step: Step, settings: list[str], timeout: int) -> Result:
     log: Path = LOGS / f"{step.name}.log"
     log.write_text("")
     tested: str = sources()
+    version: str = subprocess.check_output(["packaging/version"], text=True).split()[0]
     began: float = time.monotonic()
     outcomes: list[tuple[Verdict, str]] = []
     for call in step.calls:
         # The step's own variables come last, and win.
         verdict, note = judge(step, call, *process.make([*settings, *call], log, timeout))
         outcomes.append((verdict, call[-1] if len(step.calls) > 1 and verdict != Verdict.PASSED else note))
-    result: Result = Result(*worst(outcomes), round(time.monotonic() - began), tested, settings)
+    result: Result = Result(*worst(outcomes), round(time.monotonic() - began), tested, settings, version)
     partial: Path = LOGS / "partial"
     partial.write_text(json.dumps(asdict(result)))
     partial.rename(log.with_suffix(".json"))
     return result
 
 
-def stored_results() -> dict[str, Result]:
-    return {path.stem: Result(**json.loads(path.read_text())) for path in LOGS.glob("*.json")}
+def stored_results(directory: Path = LOGS) -> dict[str, Result]:
+    return {path.stem: Result(**json.loads(path.read_text())) for path in directory.glob("*.json")}
 
 
 def passed_steps(settings: list[str]) -> list[str]:

@@ -13,6 +13,7 @@ class Verdict(StrEnum):
     """From best to worst."""
 
     PASSED = "passed"
+    GOAL_MISSED = "goal missed"
     INCOMPLETE = "incomplete"
     COULD_NOT_RUN = "could not run"
     FAILED = "FAILED"
@@ -26,6 +27,15 @@ class Result:
     # What the step ran with. A result says nothing about other sources or settings.
     sources: str
     settings: list[str]
+    version: str = ""
+
+    @property
+    def time(self) -> str:
+        return f"{self.seconds // 60}:{self.seconds % 60:02}"
+
+    @property
+    def remark(self) -> str:
+        return " ".join([*self.settings, *self.note.split()])[:LONGEST_NOTE]
 
 
 def judge(step: Step, call: list[str], exit_code: int | None, lines: list[str]) -> tuple[Verdict, str]:
@@ -39,8 +49,11 @@ def judge(step: Step, call: list[str], exit_code: int | None, lines: list[str]) 
         return Verdict.PASSED, ""
     reason: str = next((line for line in reversed(lines) if line.strip() and not line.startswith("make")), "")
     # make exits with 2 after any failure, and prints the recipe's own exit code.
-    if step.is_lab and lines and re.fullmatch(rf"make: \*\*\* \[.*: {call[0]}\] \S+ 2", lines[-1]):
+    failure: re.Match[str] | None = re.fullmatch(rf"make: \*\*\* \[.*: {call[0]}\] \S+ (\d+)", "".join(lines[-1:]))
+    if failure and step.is_lab and failure[1] == "2":
         return Verdict.COULD_NOT_RUN, reason
+    if failure and step.has_goals and failure[1] == "1":
+        return Verdict.GOAL_MISSED, reason
     return Verdict.FAILED, reason
 
 
@@ -58,8 +71,7 @@ def table(steps: list[Step], results: dict[str, Result], sources: str) -> str:
         elif result.sources != sources:
             rows.append([step.name, "not run", "", f"with other sources: {result.verdict} at {result.sources}"])
         else:
-            note: str = " ".join([*result.settings, *result.note.split()])[:LONGEST_NOTE]
-            rows.append([step.name, result.verdict, f"{result.seconds // 60}:{result.seconds % 60:02}", note])
+            rows.append([step.name, result.verdict, result.time, result.remark])
     widths: list[int] = [max(len(row[column]) for row in rows) for column in range(3)]
     lines: list[str] = [
         f"{name:{widths[0]}}  {verdict:{widths[1]}}  {time:>{widths[2]}}  {note}".rstrip()

@@ -13,16 +13,18 @@ class Step:
     calls: list[list[str]]
     # A lab exits with 2 if it cannot be set up, for example without its outside data.
     is_lab: bool = False
+    # Such a benchmark exits with 1 only if it has measured everything and missed a goal for speed.
+    has_goals: bool = False
 
 
-def plain(*targets: str, is_lab: bool = False) -> list[Step]:
-    return [Step(target, [[target]], is_lab) for target in targets]
+def plain(*targets: str, is_lab: bool = False, has_goals: bool = False) -> list[Step]:
+    return [Step(target, [[target]], is_lab, has_goals) for target in targets]
 
 
 def all_steps() -> list[Step]:
     parsers: list[str] = sorted(path.name for path in (ROOT / "Tests/Tools/FuzzingTests/Corpus").iterdir())
     return [
-        *plain("model", "test-long", "chaos", "asan", "tsan"),
+        *plain("incremental-build", "model", "test-long", "chaos", "asan", "tsan"),
         Step("fuzz", [["fuzz", f"PARSER={parser}"] for parser in parsers]),
         *plain("simulate", "planted-bugs", "partitions", "oracle", "upgrade-test", "promises", "package"),
         Step("lab", [["lab", "CONFIGURATION=release"]]),
@@ -30,11 +32,13 @@ def all_steps() -> list[Step]:
         *plain("rpm-test", "vm-lab", is_lab=True),
         Step("vm-lab-13", [["vm-lab", "DEBIAN=13"]], is_lab=True),
         *plain("openstack-lab", "takeover-lab", "database-lab", "sync-lab", is_lab=True),
+        *plain("agent-environment", "state-lifetimes", is_lab=True),
         *plain("container-lab", "kolla-lab", "ecmp-lab", is_lab=True),
         Step("storage-lab", [["storage-lab", f"EVENT={event}"] for event in ("primary", "secondary", "stale")], True),
         *plain("endure", "endure-scale", "endure-memory", "endure-prove", is_lab=True),
         Step("drill", [["drill", "EVENTS=@holder"]], is_lab=True),
-        *plain("drill-prove", is_lab=True),
-        *plain("soak", "bench-lb", "bench-instructions", "bench-changes", "bench-scrape"),
-        *plain("bench-heartbeat", "bench-detection", "bench-placement"),
+        *plain("drill-prove", "drill-standby", is_lab=True),
+        *plain("soak"),
+        *plain("bench-lb", "bench-changes", "bench-scrape", "bench-heartbeat", has_goals=True),
+        *plain("bench-instructions", "bench-detection", "bench-placement"),
     ]

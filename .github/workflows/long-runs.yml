@@ -17,6 +17,7 @@ jobs:
       matrix:
         # Steps that share a build share a job.
         steps:
+          - incremental-build
           - test-long,chaos
           - asan
           - tsan

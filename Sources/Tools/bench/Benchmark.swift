@@ -38,7 +38,8 @@ enum Benchmark {
             return try run() ? 0 : 1
         } catch {
             complain("bench: \(error)\n")
-            return 1
+            // The release check takes 1 for a missed goal.
+            return 2
         }
     }
 

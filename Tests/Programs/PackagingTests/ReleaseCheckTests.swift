@@ -14,11 +14,14 @@ struct ReleaseCheckTests {
         printf '%s\n' 'include .ci/release.mk' '.DEFAULT:' \
           '	@echo $@ $(PARSER) $(STEPS) $(MINUTES) >>.build-scripts/calls' \
           '	@[ ! -e .build-scripts/$@ ] || . .build-scripts/$@' >Makefile
-        mkdir Tests/RPM
+        mkdir Tests/RPM packaging docs
+        cp "$root/packaging/version" packaging
+        echo 1.2.0 >packaging/version.txt
+        printf '%s\n' before '<!-- make release-table -->' '<!-- end -->' between '<!-- end -->' >docs/benchmarks.md
         for stub in .ci/system-packages Tests/RPM/run; do ln -s /bin/true $stub; done
+        commit() { git add . && git -c user.name=test -c user.email=test@example.org commit -qm "$1"; }
         git init -q
-        git add .
-        git -c user.name=test -c user.email=test@example.org commit -qm first
+        commit first
         script() { echo "$2" >".build-scripts/$1"; }
         check() { : >.build-scripts/calls; make -s release-check "$@" >.build-scripts/output || echo unsuccessful; }
         calls() { xargs <.build-scripts/calls; }
@@ -42,8 +45,10 @@ struct ReleaseCheckTests {
             script fuzz '[ $PARSER = two ]'
             script sync-lab 'echo no stock files; exit 2'
             script endure 'echo two owners; exit 1'
+            script bench-lb 'echo too slow; exit 1'
+            script bench-scrape 'echo no answer; exit 2'
             check
-            rows 'model|test-long|chaos|fuzz|sync-lab|endure|bench-placement'
+            rows 'model|test-long|chaos|fuzz|sync-lab|endure|bench-lb|bench-scrape|bench-placement'
             grep -c '^fuzz' .build-scripts/calls
             grep broken .build-release-check/model.log
             tail -n 1 .build-scripts/output | { read -r passed _ all _; echo $((all - passed)); }
@@ -58,10 +63,12 @@ struct ReleaseCheckTests {
                 fuzz, FAILED, PARSER=one
                 sync-lab, could not run, no stock files
                 endure, FAILED, two owners
+                bench-lb, goal missed, too slow
+                bench-scrape, FAILED, no answer
                 bench-placement, passed
                 2
                 a rule is broken
-                5
+                7
 
                 """
         )
@@ -114,6 +121,42 @@ struct ReleaseCheckTests {
             """
         )
         #expect(text == "exit 1\nmodel, FAILED, timed out\nasan, passed\nexit 130\nmodel, not run\nasan, not run\n")
+    }
+
+    @Test
+    func `The manual keeps each step's latest result with its version, and none of uncommitted sources`() throws {
+        let text = try output(
+            #"""
+            page() { grep -E '^[a-z]|`(model|asan|tsan)`' docs/benchmarks.md | sed -E 's/[0-9]+:[0-9]{2}/T/'; }
+            script asan 'echo "a | <b>"; exit 1'
+            check STEPS=model,asan
+            make -s release-table >/dev/null && page
+            commit second
+            rm -r .build-release-check
+            script asan true
+            check STEPS=asan
+            make -s release-table >/dev/null && page
+            check STEPS=tsan
+            make -s release-table 2>&1 | head -n 1
+            """#
+        )
+        #expect(
+            text == #"""
+                unsuccessful
+                before
+                | `model` | passed | 1.2.0 | T | |
+                | `asan` | FAILED | 1.2.0 | T | a \| \<b\> |
+                | `tsan` | not run | | | |
+                between
+                before
+                | `model` | passed | 1.2.0 | T | |
+                | `asan` | passed | 1.2.0.1 | T | |
+                | `tsan` | not run | | | |
+                between
+                release-check: tsan ran with changes that are not committed; commit them and run it again
+
+                """#
+        )
     }
 
     @Test
