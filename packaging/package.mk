@@ -17,7 +17,7 @@ endif
 programs: build-dependencies
 	packaging/build $(PACKAGE_BUILD)
 
-# dist/: the Debian package, its debug symbols and a tarball. VERSION=0.2.0 overrides the version.
+# dist/: the Debian package, its debug symbols and a tarball. VERSION=0.3.0 overrides the version.
 package: programs
 	@.ci/system-packages package
 	packaging/package $(PACKAGE_BUILD)/release dist
