@@ -9,8 +9,8 @@ import Testing
 @Suite(.serialized, .enabled(if: LabScope.isPossible, LabScope.condition))
 struct IntegrationTests {}
 
-/// Gives a suite a lab of its own, and removes it in any case.
-struct LabScope: SuiteTrait, TestScoping {
+/// Gives a suite or a test a lab of its own, and removes it in any case.
+struct LabScope: SuiteTrait, TestTrait, TestScoping {
     let name: String
     let hosts: [String]
     /// Whether the hosts are made a cluster before the first test.
