@@ -12,7 +12,7 @@ extension IntegrationTests {
         private static let address = TestCluster.virtualAddress
         /// Names are restricted to letters and digits, but the path of a server's socket is not.
         private static let markup = "/run/<img/src=x/id=injected>&amp;.sock"
-        /// More failovers give more measurements; see docs/benchmarks.md.
+        /// More failovers give more measurements; see docs/internals/testing.md.
         private static let failovers = ProcessInfo.processInfo.environment["HAVEN_FAILOVERS"].flatMap(Int.init) ?? 1
 
         @Test
