@@ -80,6 +80,10 @@ public struct Setup: Sendable {
             for node in nodes where node.id != own {
                 try join(node, desk)
                 joined.append(node)
+                // The remote shell finds a node by its name, and this host was recognized by its address.
+                if (try? Joining.refuseMember(paths)) == nil {
+                    throw .failed("\(node.name) is this host, but its address is given for \(nodeName(own)); swap them")
+                }
                 progress("\(node.name): joined")
             }
             try Joining.install(identity, paths: paths)

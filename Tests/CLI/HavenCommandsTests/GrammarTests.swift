@@ -334,6 +334,7 @@ struct GrammarTests {
 
     @Test(arguments: [
         ("cluster setup", "name"), ("cluster setup openstack", "no nodes"),
+        ("cluster setup a=10.0.0.1 b=10.0.0.2", "specify a cluster name"),
         ("cluster setup o a=x", "not an IP address"),
         ("cluster setup o a=10.0.0.1 a=10.0.0.2", "twice"),
         ("cluster setup o a=10.0.0.1 b=10.0.0.1", "already the address"),

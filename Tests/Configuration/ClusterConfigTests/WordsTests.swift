@@ -52,6 +52,8 @@ struct ServerWordsTests {
         ("10.0.0.1:80 maxconn many", "maxconn cannot be \"many\"; use a number from 1 to 1000000"),
         ("10.0.0.1:80 maxconn 60 minconn x", "minconn cannot be \"x\"; use a number from 1 to 1000000"),
         ("10.0.0.1:80 chek", "unknown server option \"chek\"; did you mean \"check\"?"),
+        ("10.0.0.1:80 check=true", "server options take no \"=\"; write \"check\""),
+        ("10.0.0.1:80 check inter=2s", "server options take no \"=\"; write \"inter VALUE\""),
     ])
     func `What cannot be is told by name`(line: String, start: String) {
         let found = problems(line)

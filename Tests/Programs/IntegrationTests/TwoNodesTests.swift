@@ -32,6 +32,7 @@ extension IntegrationTests {
                 $0.quorum.isLastOfPair == true && $0.place(of: "VirtualIP") == survivor
             }
             try cluster.shell("client", "ping -c 1 -w 30 \(TestCluster.virtualAddress)")
+            #expect(try cluster.refused(3, survivor, "why", "VirtualIP").contains("this node serves VirtualIP"))
             try cluster.shell(survivor, Checkout.root + "/packaging/container/health")
         }
 
@@ -63,8 +64,11 @@ extension IntegrationTests {
         }
 
         @Test(.lab("itchoice", hosts: 2, isSetUp: false))
-        func `The set-up of a pair points to the page`() throws {
-            let result = try TestCluster.current().run("ctl1", ["haven", "cluster", "setup", "pair", "ctl1", "ctl2"])
+        func `The set-up of a pair names swapped addresses, and points to the page`() throws {
+            let cluster = try TestCluster.current()
+            let errors = try cluster.refused(1, "ctl1", "cluster", "setup", "c", "ctl1=10.99.1.12", "ctl2=10.99.1.11")
+            #expect(errors.contains("ctl1 is this host, but its address is given for ctl2"), "\(errors)")
+            let result = try cluster.run("ctl1", ["haven", "cluster", "setup", "pair", "ctl1", "ctl2"])
             #expect(result.isSuccess && result.errors.text.contains("docs/guide/two-nodes.md"), "\(result.errors.text)")
         }
     }

@@ -25,7 +25,7 @@ enum ClusterMembership {
         _ session: Session
     ) throws(CommandFailure) {
         var nodes = words
-        guard let first = name ?? nodes.first else {
+        guard let first = name ?? nodes.first, name != nil || !first.contains("=") else {
             throw CommandFailure(
                 .usage,
                 "specify a cluster name and nodes: haven cluster setup openstack controller1 controller2"

@@ -115,6 +115,12 @@ public enum ServerWords {
         {
             rest.removeFirst()
         }
+        // Listener options are written with "=", so this is a likely slip.
+        let name: String = String(word.prefix { $0 != "=" })
+        if let option = Server.options[name] {
+            let form: String = option.values == .flag ? name : "\(name) VALUE"
+            return WordProblem(word, "server options take no \"=\"", remedy: "write \"\(form)\"")
+        }
         return Server.options.unknown(word)
     }
 

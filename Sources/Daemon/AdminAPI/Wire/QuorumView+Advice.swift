@@ -20,7 +20,8 @@ extension QuorumView {
     }
 
     static func advice(toConfirm nodes: [NodeName]) -> String {
-        "make sure that \(nodes.joined(separator: ", ")) is off and has no newer data that you need, then run "
+        let verbs: String = nodes.count == 1 ? "is off and has" : "are off and have"
+        return "make sure that \(nodes.joined(separator: ", ")) \(verbs) no newer data that you need, then run "
             + confirmation(of: nodes)
     }
 }

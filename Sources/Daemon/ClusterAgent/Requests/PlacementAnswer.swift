@@ -30,7 +30,9 @@ struct PlacementAnswer {
         let configuration = core.state.configuration
         if core.isInSafeMode, core.isLeading { return .failed(.safeMode) }
         guard let plan = core.plan else {
-            return .failed(AdminFailure(.noQuorum, "the cluster has no leader, so no placement is computed"))
+            let claim: String =
+                core.claimedAddresses.contains(resource) ? "this node serves \(resource) without a quorum; " : ""
+            return .failed(AdminFailure(.noQuorum, claim + "the cluster has no leader, so no placement is computed"))
         }
         guard var view = PlacementView(of: resource, in: plan) else {
             let names: [ResourceName] =
