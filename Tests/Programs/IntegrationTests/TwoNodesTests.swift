@@ -1,6 +1,7 @@
 import AdminAPI
 import Foundation
 import Lab
+import Processes
 import ReplicatedState
 import TestSupport
 import Testing
