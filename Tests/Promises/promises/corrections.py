@@ -76,6 +76,11 @@ def _inherits(difference: Difference) -> bool:
             return is_cause and _is_about_members(_changed(difference), ATTRIBUTES, difference)
         case "down":
             return any(fact[0] == "disabled" for fact in difference.new.view.facts - difference.old.view.facts)
+        case "fails":
+            # The releases do not move a disabled resource either.
+            refusal: re.Match[str] | None = re.search(r"no other node could run (\S+);", difference.new.message)
+            only_tree: frozenset[Fact] = difference.new_before.facts - difference.old_before.facts
+            return refusal is not None and ("disabled", refusal[1]) in only_tree
     return False
 
 
