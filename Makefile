@@ -231,7 +231,7 @@ test-long: export HAVEN_FAULT_SEED = $(or $(SEED),1)
 test-long: ground
 	$(BUILD_TESTS)
 	.ci/tests --timeout 3600 \
-	  --filter '\b(Oracle|Detection|RegisterFault|ConfigurationFault|Chaos|Conversation|Playbook|PostgresFailover|SyncMutation)Tests/'
+	  --filter '\b(Oracle|PromotionRest|Detection|RegisterFault|ConfigurationFault|Chaos|Conversation|Playbook|PostgresFailover|SyncMutation)Tests/'
 
 # The data plane's tests under AddressSanitizer or ThreadSanitizer, in separate builds; FILTER=ChaosTests selects tests.
 asan tsan: export HAVEN_TESTS = haven-proxy ProxyTests BalancingTests HTTP1Tests HTTP2Tests ProxyProtocolTests RulesTests FuzzingTests

@@ -31,25 +31,36 @@ extension PlacementPlan {
         _ sequence: StartSequence?
     ) {
         self.init(for: input, SchedulerQuestion(assumed, graph, sequence))
+        let ignored: Set<String> = restlessColocations(assumed, graph, sequence)
+        if !ignored.isEmpty {
+            self = PlacementPlan(for: input, SchedulerQuestion(assumed, graph, sequence, ignoring: ignored))
+        }
         // With utilization, what runs takes its capacity first. A resource that has stopped in order to move has a
         // later turn, so the next plan could send it back, and the one after that move it again, for ever.
         guard input.configuration.properties.placementStrategy ?? .default != .default, stopsSomething else { return }
         var halfway: PlacementInput = assumed
         halfway.current = staying
-        let next: PlacementPlan = PlacementPlan(for: input, SchedulerQuestion(halfway, graph, sequence))
+        let next: PlacementPlan = PlacementPlan(
+            for: input,
+            SchedulerQuestion(halfway, graph, sequence, ignoring: ignored)
+        )
         if !next.stopsSomething { self = next }
     }
 
     private var staying: [ResourceName: CurrentPlace] { input.current.filter { node(of: $0.key) == $0.value.node } }
 
+    /// Where everything runs once this plan is carried out.
+    var done: [ResourceName: CurrentPlace] {
+        decisions.reduce(into: [:]) { places, decision in
+            places[decision.resource] = decision.node.map { CurrentPlace(node: $0, active: true) }
+        }
+    }
+
     private var stopsSomething: Bool { input.current.contains { node(of: $0.key) != $0.value.node } }
 
     /// Whether the scheduler keeps to this plan once its stops are done, and again once its starts are.
     private func isFinal(_ graph: ColocationGraph, _ sequence: StartSequence?) -> Bool {
-        let done: [ResourceName: CurrentPlace] = decisions.reduce(into: [:]) { places, decision in
-            places[decision.resource] = decision.node.map { CurrentPlace(node: $0, active: true) }
-        }
-        return [staying, done].allSatisfy { current in
+        [staying, done].allSatisfy { current in
             var later: PlacementInput = input
             later.current = current
             let next: PlacementPlan = PlacementPlan(for: later, SchedulerQuestion(later, graph, sequence))
@@ -57,7 +68,7 @@ extension PlacementPlan {
         }
     }
 
-    private init(for input: PlacementInput, _ question: SchedulerQuestion) {
+    init(for input: PlacementInput, _ question: SchedulerQuestion) {
         let schedule = Schedule(for: question.input)
         let units = input.configuration.units
         let instances = question.instances(of: units, in: schedule)
@@ -254,6 +265,11 @@ extension SchedulerQuestion {
         guard let copy = unit.copy, copy.isPromotion else { return .enoughCopies }
         if unit.staysUnpromoted == true { return .disabled }
         let place = graph.positions[copy.resource].map { places[$0] }
+        switch place.flatMap(schedule.scheduler.promotionBar) {
+        case .order(let position): return .promotionWouldStop(constraint: orders[position].id)
+        case .colocation(let position): return .promotionWouldStop(constraint: colocations[position].id)
+        case .group, nil: break
+        }
         let isAnyLeft = schedule.instances.contains { instance in
             instance.resource == place && instance.choice.map { $0.role != .promoted } ?? false
         }

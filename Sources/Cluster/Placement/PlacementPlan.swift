@@ -62,6 +62,8 @@ public enum PlacementVerdict: Hashable, Sendable {
     case enoughCopies
     /// No copy of its clone is to be promoted: their agents do not want that, or have not said so yet.
     case noPromotion
+    /// A promotion would evict a resource that the instance needs by the constraint of that id.
+    case promotionWouldStop(constraint: String)
     /// No copy of its clone runs that could be promoted and is not.
     case noCopy
 }

@@ -14,6 +14,8 @@ extension PlacementVerdict {
         case .noUsableNode: "no node can run it"
         case .noPromotion:
             "no clone instance has a promotion score that allows promotion; check the agent, bans and constraints"
+        case .promotionWouldStop(let id):
+            "a promotion would stop a resource that the instance needs (constraint \(id)); check the colocations"
         case .noCopy: "no other running clone instance can be promoted"
         case .enoughCopies: "the maximum number of clone instances (clone-max) already runs on other nodes"
         }

@@ -66,9 +66,7 @@ extension Scheduler {
     ) -> Scheduler? {
         guard retries > 0, tried.insert(candidate).inserted else { return nil }
         retries -= 1
-        var other: Scheduler = Scheduler(input)
-        (other.anchors, other.heldInstances) = (candidate, heldInstances)
-        other.run()
+        let other: Scheduler = repeated { $0.anchors = candidate }
         return other.runsMore(than: self) ? other : nil
     }
 

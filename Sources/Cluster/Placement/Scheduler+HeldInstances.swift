@@ -20,9 +20,7 @@ extension Scheduler {
             }
         }
         if held.isEmpty { return }
-        var other: Scheduler = Scheduler(input)
-        other.heldInstances = held
-        other.run()
+        let other: Scheduler = repeated { $0.heldInstances = held }
         if other.runsMore(than: self) { self = other }
     }
 

@@ -61,9 +61,10 @@ extension Scheduler {
         items[clone].members = ranked
         var promoted = 0
         for copy in ranked {
-            guard items[copy].node != nil else { continue }
+            guard let node: Int = items[copy].node else { continue }
             let mayLead =
-                promoted < settings.promoted ?? 1 || !input.resources[items[clone].resource].isManaged
+                (promoted < settings.promoted ?? 1 || !input.resources[items[clone].resource].isManaged)
+                && barredPromotions[HeldInstance(clone: clone, node: node)] == nil
             // Of a copied group, all members are promoted or none.
             if mayLead, items[copy].promotion.value >= 0,
                 primitives(of: copy).allSatisfy({ canLead($0) })

@@ -51,6 +51,8 @@ struct Scheduler {
     var anchors: [CloneAnchor] = []
     /// The clone instances that an earlier run has placed, and that an order or a colocation then held back.
     var heldInstances: Set<HeldInstance> = []
+    /// The clone instances that their own promotion would stop, each with the constraint that would do that.
+    var barredPromotions: [HeldInstance: ScheduleObstacle] = [:]
     /// How many items are being placed or asked, each because of the one before it.
     var depth = 0
     /// One of thousands must not exhaust the thread's stack.
@@ -90,7 +92,17 @@ struct Scheduler {
         self.init(input)
         run()
         avoidHeldInstances()
+        barSelfDefeatingPromotions()
         if input.strategy != .default { makeRoomForDependents() }
+    }
+
+    /// Places everything again, with what earlier runs have found out and with a change to that.
+    func repeated(_ change: (inout Scheduler) -> Void) -> Scheduler {
+        var other: Scheduler = Scheduler(input)
+        (other.anchors, other.heldInstances, other.barredPromotions) = (anchors, heldInstances, barredPromotions)
+        change(&other)
+        other.run()
+        return other
     }
 
     /// Decides everything.

@@ -32,7 +32,13 @@ struct SchedulerQuestion: Sendable {
     /// Where promoted roles are, by number of node.
     private var promotedAt: [ResourceName: Int] = [:]
 
-    init(_ situation: PlacementInput, _ graph: ColocationGraph, _ sequence: StartSequence?) {
+    /// `ignored` are the IDs of colocations to leave out.
+    init(
+        _ situation: PlacementInput,
+        _ graph: ColocationGraph,
+        _ sequence: StartSequence?,
+        ignoring ignored: Set<String> = []
+    ) {
         let configuration = situation.configuration
         let resources = configuration.resources
         nodes = configuration.nodes.sorted { $0.id < $1.id }
@@ -77,7 +83,7 @@ struct SchedulerQuestion: Sendable {
         addMembers(configuration)
         addCheckWeights(situation, numbers)
         spreads = Set((configuration.colocationSets ?? []).filter(\.isSpread).map(\.id))
-        for edge in graph.primaries.joined() where !edge.isImplied {
+        for edge in graph.primaries.joined() where !edge.isImplied && !ignored.contains(edge.id) {
             colocations.append(edge)
             var constraint = graph.constraint(edge, places)
             constraint.isMutual = spreads.contains(edge.id)

@@ -37,6 +37,9 @@ struct Operator {
             for index in (input.configuration.clones ?? []).indices where input.configuration.clones?[index] == clone {
                 input.configuration.clones?[index].maximum = nil
             }
+        case .promotionWouldStop(let id):
+            input.configuration.orders?.removeAll { $0.id == id }
+            input.configuration.colocations.removeAll { $0.id == id }
         case .noPromotion:
             input.promotionScores[resource] = Dictionary(
                 uniqueKeysWithValues: input.configuration.nodes.map { ($0.id, Score(1)) }
