@@ -129,10 +129,13 @@ def _restores_guard(difference: Difference) -> bool:
     return difference.symptom == "fails" and difference.step.kind == "guard" and "--force" in difference.new.message
 
 
+KEPT_MOVE: str = "A move that would be undone [leaves a constraint]"
+FAILED_MOVE: str = "or fails until all nodes are upgraded"
+
 CORRECTIONS: tuple[Correction, ...] = (
     Correction(LEVEL_5, "Constraints and bans [follow their group]", _follows_group),
     Correction(LEVEL_5, "`lb sync` carries over `set-src` and more log targets", _carries_over),
-    Correction(LEVEL_5, "A move that would be undone [leaves a constraint]", _keeps_moved),
+    Correction(LEVEL_5, KEPT_MOVE, _keeps_moved),
     Correction(LEVEL_5, "`resource update NAME=` never stores an empty parameter", _drops_empty_parameter),
     Correction(LEVEL_6, "With `chroot`, a new server whose socket exists only at the path as written", _finds_socket),
     Correction(LEVEL_5 + LEVEL_6, "A group has [its own meta attributes]", _inherits),
@@ -142,3 +145,9 @@ CORRECTIONS: tuple[Correction, ...] = (
 
 def correction(release: str, difference: Difference) -> str | None:
     return next((each.entry for each in CORRECTIONS if release in each.releases and each.explains(difference)), None)
+
+
+def half_upgraded_correction(difference: Difference, upgraded: set[str]) -> str | None:
+    """`upgraded` are the corrections of the same step on the upgraded cluster, which shows that a move would be undone."""
+    is_undone: bool = difference.symptom == "fails" and "could not be moved" in difference.new.message
+    return FAILED_MOVE if is_undone and KEPT_MOVE in upgraded else None

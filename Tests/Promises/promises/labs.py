@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from pathlib import Path
+from queue import SimpleQueue
 
 from endure.lab import INTERRUPTED, SetupError
 from sequences.state import NODES
@@ -20,6 +21,10 @@ class Labs:
     ) -> None:
         """With `upgrade`, all nodes but the last run those programs. A lab that fails does not stop the others."""
         count: int = min(self._count, len(seeds))
+        # Some scripts take far longer than others. None ends a lab.
+        pending: SimpleQueue[int | None] = SimpleQueue()
+        for each in [*seeds, *[None] * count]:
+            pending.put(each)
 
         def run_share(index: int) -> None:
             # With the process ID, a lab's name must fit into 12 characters.
@@ -29,7 +34,7 @@ class Labs:
                 if upgrade:
                     for node in NODES[:-1]:
                         site.upgrade(node, upgrade)
-                for seed in seeds[index::count]:
+                while (seed := pending.get()) is not None:
                     if INTERRUPTED.is_set():
                         return
                     try:

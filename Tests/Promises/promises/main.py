@@ -2,7 +2,8 @@ import argparse
 import os
 import sys
 import tempfile
-from collections import Counter
+import time
+from collections import Counter, defaultdict
 from pathlib import Path
 from threading import Lock
 
@@ -11,10 +12,10 @@ from sequences.main import seed_range
 
 from . import script as scripts
 from .author import Author
-from .corrections import CORRECTIONS, correction
+from .corrections import CORRECTIONS, FAILED_MOVE, correction, half_upgraded_correction
 from .judge import Difference, replay
 from .labs import Labs
-from .script import Script
+from .script import Script, Step
 from .site import Site
 
 ROOT: Path = Path(__file__).resolve().parents[3]
@@ -56,8 +57,8 @@ def parse_arguments() -> argparse.Namespace:
     return options
 
 
-def verdict(release: str, difference: Difference) -> str:
-    if cause := correction(release, difference):
+def verdict(difference: Difference, cause: str | None) -> str:
+    if cause:
         return f"correction: {cause}"
     if difference.follows_from_tie:
         return "not comparable: maintenance holds resources on different nodes"
@@ -70,6 +71,8 @@ class Run:
         self._programs: Path = programs
         self._labs: Labs = Labs(directory, options.jobs)
         self._lock: Lock = Lock()
+        # The corrections on the upgraded cluster, by release, seed and step.
+        self._causes: defaultdict[tuple[str, int, Step], set[str]] = defaultdict(set)
         self.counts: Counter[str] = Counter()
         self.scripts: int = 0
         self.steps: int = 0
@@ -113,12 +116,15 @@ class Run:
         seen: set[str] = set()
 
         def run(seed: int, site: Site) -> None:
+            began: float = time.monotonic()
             steps: list[list[Difference]] = list(replay(written[seed], site))
             # The proxy's counters reach the status a moment after the last step.
             site.look()
             with self._lock:
                 seen.update(site.keys)
-                self._judge(release, f"script {seed}{variant}", steps)
+                self._judge(release, seed, variant, steps)
+                seconds: float = time.monotonic() - began
+                print(f"{release}, script {seed}{variant}: compared {len(steps)} steps in {seconds:.0f} s", flush=True)
 
         if is_mixed:
             self._labs.run(f"m{release[0]}", self._built(release), list(written), run, upgrade=self._programs)
@@ -130,20 +136,25 @@ class Run:
             self.counts[f"{BREAK}: JSON key"] += 1
             print(f"{release}{variant}, {BREAK}: no script has seen the JSON key {key}", flush=True)
 
-    def _judge(self, release: str, name: str, steps: list[list[Difference]]) -> None:
+    def _judge(self, release: str, seed: int, variant: str, steps: list[list[Difference]]) -> None:
         self.scripts += 1
         self.steps += len(steps)
         for difference in (each for step in steps for each in step):
-            outcome: str = verdict(release, difference)
+            cause: str | None = correction(release, difference)
+            upgraded: set[str] = self._causes[release, seed, difference.step]
+            if variant:
+                cause = cause or half_upgraded_correction(difference, upgraded)
+            elif cause:
+                upgraded.add(cause)
+            outcome: str = verdict(difference, cause)
             self.counts[outcome] += 1
             if outcome.startswith(BREAK) or self._options.verbose:
-                print(f"{release}, {name}, {outcome}: {difference.step.title}\n  {difference.describe()}")
-        print(f"{release}, {name}: compared {len(steps)} steps", flush=True)
+                print(f"{release}, script {seed}{variant}, {outcome}: {difference.step.title}\n  {difference.describe()}")
 
 
 def check_corrections() -> None:
     text: str = " ".join((ROOT / "docs/reference/version-changes.md").read_text().split())
-    if unlisted := [each.entry for each in CORRECTIONS if each.entry not in text]:
+    if unlisted := [entry for entry in [*(each.entry for each in CORRECTIONS), FAILED_MOVE] if entry not in text]:
         raise SetupError(f"version-changes.md lacks these corrections: {'; '.join(unlisted)}")
 
 
