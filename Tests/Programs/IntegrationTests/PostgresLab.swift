@@ -32,14 +32,12 @@ struct PostgresLab {
 
     /// The guide's block of commands that contains a text, with the lab's names, paths and addresses.
     func commands(with text: String) throws -> String {
-        let guide = try String(contentsOfFile: Checkout.root + "/docs/guide/postgresql.md", encoding: .utf8)
-        let blocks = guide.components(separatedBy: "```").filter { $0.hasPrefix("sh\n") && $0.contains(text) }
         let replacements = [
             ("/usr/lib/postgresql/15/bin", bin), ("/etc/postgresql/15/main", "/etc/paf"),
             ("/var/lib/postgresql/15/main", "/var/lib/paf"), ("192.168.0.70", Self.address),
             ("192.168.0.0", "10.99.0.0"), ("controller", "ctl"),
         ]
-        return replacements.reduce(String(try #require(blocks.first).dropFirst(3))) { $0.replacing($1.0, with: $1.1) }
+        return try GuidePage(name: "postgresql", replacements: replacements).commands(with: text)
     }
 
     /// Creates the database on ctl1, copies it to the others, and leaves all stopped.

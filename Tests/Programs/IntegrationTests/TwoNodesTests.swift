@@ -12,14 +12,11 @@ extension IntegrationTests {
     struct TwoNodesTests {
         /// The page's block of commands that contains a text, with the lab's names and addresses.
         private func commands(with text: String) throws -> String {
-            let page = try String(contentsOfFile: Checkout.root + "/docs/guide/two-nodes.md", encoding: .utf8)
-            let blocks = page.components(separatedBy: "```").filter { $0.hasPrefix("sh\n") && $0.contains(text) }
             let replacements = [
                 ("192.168.0.20", "10.99.1.13"), ("192.168.0.", "10.99.1."), ("192.168.100.", "10.99.0."),
                 ("10.0.9.", "10.99.2."), ("/root/", "/etc/haven-lab/"), ("controller", "ctl"), ("witness1", "ctl3"),
             ]
-            let block = String(try #require(blocks.first).dropFirst(3))
-            return replacements.reduce(block) { $0.replacing($1.0, with: $1.1) }
+            return try GuidePage(name: "two-nodes", replacements: replacements).commands(with: text)
         }
 
         @Test(.lab("itpair", hosts: 2, isSetUp: false))

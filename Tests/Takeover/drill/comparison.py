@@ -156,9 +156,10 @@ class Report:
 
 def publish() -> str:
     report = Report(load(DIRECTORY))
-    for path, text in ((README, report.short()), (BENCHMARKS, report.full())):
+    full = report.full()
+    for path, text in ((README, report.short()), (BENCHMARKS, full)):
         page = path.read_text()
         if not (old := TABLE.search(page)):
             raise SetupError(f"{path} lacks the lines <!-- make comparison --> and <!-- end -->")
         path.write_text(page[: old.start()] + text + page[old.end() :])
-    return report.full()
+    return full
