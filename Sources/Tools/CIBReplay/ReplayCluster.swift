@@ -13,6 +13,8 @@ struct ReplayCluster {
     var hosts: [ReplayHost]
     private(set) var core: RecoveryCore?
     private(set) var fenced: Set<NodeID> = []
+    /// The resources whose promotion has waited for a node with newer data.
+    private(set) var stale: Set<ResourceName> = []
     private(set) var now: Instant = .zero
     /// Whether the cores came to rest.
     private(set) var hasSettled: Bool = true
@@ -137,6 +139,7 @@ struct ReplayCluster {
                 elect(next.id)
             }
         case .readPower(let query, _): tell(.powerRead(query, isOff: true))
+        case .notice(.blocked(let role, .mayBeStale)): stale.insert(UnitName.configured(role))
         case .denyLease, .notice, .withdrawFence, .unready: break
         }
     }

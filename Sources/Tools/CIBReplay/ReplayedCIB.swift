@@ -68,6 +68,7 @@ public struct ReplayedCIB: Sendable {
         let leader: NodeID? = status.nodes.first(where: \.isLeader).flatMap { configuration.node(named: $0.name)?.id }
         cluster.run(leader: status.hasQuorum ? present.first { $0 == leader } ?? present.first : nil)
         var outcome: ReplayOutcome = ReplayOutcome(hasSettled: cluster.hasSettled, plan: cluster.core?.plan)
+        outcome.stale = cluster.stale
         for (host, node) in zip(cluster.hosts, configuration.nodes) {
             if cluster.fenced.contains(host.id) { outcome.fenced.append(node.name) }
             outcome.calls += host.begun.flatMap { AgentCall.calls(for: $0.operation, on: node.name, stage: $0.stage) }
@@ -90,6 +91,8 @@ public struct ReplayOutcome: Sendable {
     public var places: [(name: String, node: String, isPromoted: Bool)] = []
     /// The nodes that were fenced.
     public var fenced: [String] = []
+    /// The resources whose promotion has waited for a node with newer data.
+    public var stale: Set<String> = []
     /// What agents were asked to do on the way, in order.
     public var calls: [AgentCall] = []
     /// False if resources kept moving.

@@ -56,7 +56,8 @@ public struct ClusterChain: Sendable {
                 cib: cib,
                 configuration: configuration,
                 answers: answers,
-                decided: decided
+                decided: decided,
+                stale: outcome.stale
             )
             if outcome.hasSettled, answers.contains(where: { $0.isSame(as: decided, in: chain.cluster) }) {
                 result.append(.same)

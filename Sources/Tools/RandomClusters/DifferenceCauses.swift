@@ -14,6 +14,8 @@ struct DifferenceCauses {
     /// Pacemaker's transitions.
     let answers: [ClusterOutcome]
     let decided: ClusterOutcome
+    /// The resources that Haven reports as waiting for newer data.
+    let stale: Set<ResourceName>
 
     /// The first difference that has arisen and is on the import's list.
     var cause: KnownDifference? { KnownDifference.allCases.first { cib.lists($0) && hasArisen($0) } }
@@ -30,6 +32,7 @@ struct DifferenceCauses {
         case .severalColocations: Set(answers).contains { cluster.differsOnlyInTies($0, cib, sortedByName) }
         case .colocationOrder, .detection: false
         case .cloneLimits: answers.contains { cluster.breaksCloneRule($0, unlike: decided) } || changesClonedGroup
+        case .staleReplica: promotesStoppedInstance
         case .blocked: hasBlockedResource
         case .unmanaged: hasUnmanagedTrouble || hasUnmanagedDependentElsewhere
         case .noQuorum: !cluster.hasQuorum && startsNothing
@@ -85,6 +88,16 @@ struct DifferenceCauses {
                 cluster.nodes(of: service, cluster.present) & ~cluster.nodes(of: service, answers[0]) != 0
             return own.contains { answers[0].running[$0] != decided.running[$0] }
                 && (hasLeft || own.contains { !cluster.slots[$0].failures.isEmpty })
+        }
+    }
+
+    /// Whether Pacemaker replaces a primary by an instance that was not running beside it, and Haven waits instead.
+    private var promotesStoppedInstance: Bool {
+        slots.contains { slot in
+            let before: UInt8 = cluster.slots[slot].running.bits
+            return resource(slot).map { stale.contains($0.name) } == true
+                && !cluster.slots[slot].promoted.isEmpty && decided.promoted[slot].isEmpty
+                && answers.contains { $0.promoted[slot].bits & ~before != 0 }
         }
     }
 

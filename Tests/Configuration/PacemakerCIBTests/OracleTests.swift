@@ -1,5 +1,6 @@
 import Dispatch
 import Foundation
+import PacemakerCIB
 import RandomClusters
 import Synchronization
 import Testing
@@ -28,6 +29,14 @@ struct OracleTests {
     @Test
     func `The first random clusters are decided as Pacemaker decides`() throws {
         Self.replay(Self.shortRunChains, of: try Self.stored())
+    }
+
+    @Test
+    func `The import lists that a replica waits if it was stopped beside the lost primary`() throws {
+        let stored = try Self.stored()
+        var rest = stored.chains[Int(2403 - stored.firstSeed)].makeIterator()
+        let verdicts = try ClusterChain.compare(seed: 2403) { _, _ in rest.next().map(StoredOutcomes.answers) ?? [] }
+        #expect(verdicts.contains(.listed(.staleReplica)))
     }
 
     private static func stored() throws -> StoredOutcomes {

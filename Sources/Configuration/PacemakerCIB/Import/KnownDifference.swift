@@ -18,6 +18,8 @@ public enum KnownDifference: String, CaseIterable, Sendable {
     case colocationOrder = "mandatory colocation"
     /// The rules for clones, which Pacemaker 2.1 does not always keep.
     case cloneLimits = "clones"
+    /// An instance that has missed writes waits for the node that has them.
+    case staleReplica = "stale replicas"
     /// The neighbours of a blocked resource.
     case blocked = "blocked resources"
     /// Unmanaged resources and nodes in maintenance.
@@ -43,6 +45,9 @@ public enum KnownDifference: String, CaseIterable, Sendable {
         case .cloneLimits:
             "clone-min, promoted-max and mandatory constraints hold for every instance, and a failed member of a "
                 + "cloned group stops only those after it"
+        case .staleReplica:
+            "an instance that was stopped while the primary ran is not promoted until the node with the newer data "
+                + "returns, or haven stonith confirm accepts the loss"
         case .blocked:
             "after a failed stop, on-fail=block or multiple-active=block, the resources that depend on one, and those "
                 + "it depends on, may keep running where Pacemaker stops them, or the reverse; so may a second instance"
@@ -71,6 +76,7 @@ public enum KnownDifference: String, CaseIterable, Sendable {
         case .severalColocations: !configuration.colocations.isEmpty && colocations.count > 1
         case .colocationOrder: configuration.colocations.contains { $0.score == .infinity }
         case .cloneLimits: configuration.clones != nil
+        case .staleReplica: configuration.clones?.contains { $0.promoted != nil } == true
         case .blocked:
             !colocations.isEmpty || !configuration.allOrders.isEmpty || configuration.clones != nil
                 || resources.contains { $0.operations.stoppedMonitor != nil }
