@@ -207,7 +207,8 @@ BUILD_TESTS = $(SWIFT) build --build-tests $(if $(filter-out 0,$(WHOLE_MODULES))
 test: ground
 	$(if $(FILTER),targets=$$(.ci/tests --filter '$(FILTER)' --print-targets) && HAVEN_TESTS=$$targets) $(BUILD_TESTS)
 	@cd .ci && /usr/bin/python3 -B -m unittest --quiet testrunner.selftest
-	@PYTHONPATH=Tests/Endure:Tests/Takeover /usr/bin/python3 -B -m unittest --quiet endure.selftest drill.selftest
+	@PYTHONPATH=Tests/Endure:Tests/Takeover:Tests/Sequences:Tests/Promises \
+	  /usr/bin/python3 -B -m unittest --quiet endure.selftest drill.selftest promises.selftest
 	HAVEN_SUSHY_EMULATOR="$$(.ci/sushy-emulator)" .ci/tests $(if $(FILTER),--filter '$(FILTER)') $(if $(JOBS),--jobs $(JOBS))
 
 # Compiles file by file, as `swift build` and editors do, and not by whole modules as CI does: first everything, and then
