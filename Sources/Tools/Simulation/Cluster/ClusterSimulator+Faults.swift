@@ -247,6 +247,7 @@ extension ClusterSimulator {
         }
         if isClaimed(resource.name, outside: core), resource.copy == nil, places.count == 1 { return nil }
         if places.isEmpty, hasNoPlace(resource, core) || followsClaim(resource.name, outside: core) { return nil }
+        if places.isEmpty, isInDoubt(resource.name, outside: core, leader) { return nil }
         if !resource.enabled { return places.isEmpty ? nil : "\(resource.name) is disabled and runs" }
         guard places.count == 1, let place = places.first, core.contains(place) else {
             let reasons = leader.notices.filter { notice in
@@ -275,11 +276,25 @@ extension ClusterSimulator {
         return nil
     }
 
-    /// An address stays with a node that claims it; until the leader has released it, a fence may still end that.
+    /// An address stays with a node that claims it. Until the leader has released it, or has found that it still
+    /// answers, a fence may end that.
     private func isClaimed(_ name: ResourceName, outside core: Set<NodeID>) -> Bool {
-        hosts.contains {
+        let stillAnswers: Bool = hosts.contains {
+            $0.id == leader && $0.agent?.core.notices.contains(.blocked(name, .stillAnswers)) == true
+        }
+        return hosts.contains {
             !core.contains($0.id) && $0.active[name]?.isClaim == true && $0.answers(for: name, at: now)
-                && state.assignments[name]?.node != $0.id
+                && (state.assignments[name]?.node != $0.id || stillAnswers)
+        }
+    }
+
+    /// Whether a node that stays away could neither probe nor stop a resource, and has missed the end of maintenance.
+    ///
+    /// It may not repeat the stop then, and a failed probe is no reason for a fence.
+    private func isInDoubt(_ name: ResourceName, outside core: Set<NodeID>, _ leader: NodeCore) -> Bool {
+        hosts.contains { host in
+            !core.contains(host.id) && host.agent?.core.state.configuration.isManaged(name, on: host.id) == false
+                && leader.reports[host.id]?.resources.contains { $0.resource == name && $0.hasFailedProbe } == true
         }
     }
 
