@@ -41,6 +41,8 @@ struct SiteScenarioTests {
             (97_000_008_062, "unfenced-2 add-node dead-ports:active"),
             (97_000_022_373, "devices-2+any-replica standby:idle crash:active"),
             (97_000_014_568, "no-devices-2+last-node-serves standby:idle dead-ports:active"),
+            (12_289_836_532, "unfenced-2 blocked-heartbeats reboot:active"),
+            (12_289_837_719, "devices-2+last-node-serves standby:active crash:active"),
             (
                 97_000_000_167,
                 "unfenced-2 blocked-heartbeats edit shutdowns:0 shutdowns:0 switch:heartbeat+service+bmc power-cut:0"

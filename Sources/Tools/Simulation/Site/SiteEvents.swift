@@ -266,6 +266,9 @@ struct SiteEvents {
         else { return }
         site.noteChanges()
         site.changes.acknowledge(attribute, on: index, splits: site.setup.splits, isStale: site.owners.hasStaleSide)
+        if site.outranked.contains(index), site.hearing != site.members {
+            site.changes.forfeit(unlessOn: site.members.filter { $0 != index })
+        }
         site.noteChanges()
     }
 

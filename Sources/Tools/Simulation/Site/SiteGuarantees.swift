@@ -46,6 +46,8 @@ struct SiteGuarantees {
         // A node in standby may be the one that stopped last.
         if site.standby != nil, loss == .other { expected.remove(.database) }
         services = connected.contains(where: site.isCandidate) ? expected.intersection(site.services) : []
-        needsPrimary = isComplete && !site.database.hasForfeited || hadPrimary && loss == .cleanStop
+        // Like galera's, this agent waits for the position of every node, and one in standby publishes none.
+        let canElect: Bool = site.standby == nil || site.database.agent != .positions
+        needsPrimary = isComplete && canElect && !site.database.hasForfeited || hadPrimary && loss == .cleanStop
     }
 }
