@@ -16,12 +16,12 @@ extension PlacementPlan {
         _ sequence: StartSequence?
     ) -> Set<String> {
         var suspects: [ColocationGraph.Edge] = question.colocations.filter { avoidsClone($0, graph) }
-        var (plan, later): (PlacementPlan, PlacementInput) = (self, assumed)
+        var (plan, current): (PlacementPlan, [ResourceName: CurrentPlace]) = (self, assumed.current)
         for step in 0...Self.lookAhead {
-            suspects.removeAll { !plan.moves(graph.names[$0.resource], from: later.current) }
+            suspects.removeAll { !plan.moves(graph.names[$0.resource], from: current) }
             if suspects.isEmpty || step == Self.lookAhead { break }
-            later.current = plan.done
-            plan = PlacementPlan(for: later, SchedulerQuestion(later, graph, sequence))
+            current = plan.done
+            plan = PlacementPlan(for: assumed, after: current, graph, sequence)
         }
         return Set(suspects.map(\.id))
     }

@@ -61,11 +61,20 @@ extension PlacementPlan {
     /// Whether the scheduler keeps to this plan once its stops are done, and again once its starts are.
     private func isFinal(_ graph: ColocationGraph, _ sequence: StartSequence?) -> Bool {
         [staying, done].allSatisfy { current in
-            var later: PlacementInput = input
-            later.current = current
-            let next: PlacementPlan = PlacementPlan(for: later, SchedulerQuestion(later, graph, sequence))
-            return next.decisions.map(\.node) == decisions.map(\.node)
+            PlacementPlan(for: input, after: current, graph, sequence).decisions.map(\.node) == decisions.map(\.node)
         }
+    }
+
+    /// What the scheduler alone would decide once the resources run in these places.
+    init(
+        for input: PlacementInput,
+        after current: [ResourceName: CurrentPlace],
+        _ graph: ColocationGraph,
+        _ sequence: StartSequence?
+    ) {
+        var later: PlacementInput = input
+        later.current = current
+        self.init(for: later, SchedulerQuestion(later, graph, sequence))
     }
 
     init(for input: PlacementInput, _ question: SchedulerQuestion) {
@@ -265,7 +274,7 @@ extension SchedulerQuestion {
         guard let copy = unit.copy, copy.isPromotion else { return .enoughCopies }
         if unit.staysUnpromoted == true { return .disabled }
         let place = graph.positions[copy.resource].map { places[$0] }
-        switch place.flatMap(schedule.scheduler.promotionBar) {
+        switch place.flatMap(schedule.scheduler.withdrawalCause) {
         case .order(let position): return .promotionWouldStop(constraint: orders[position].id)
         case .colocation(let position): return .promotionWouldStop(constraint: colocations[position].id)
         case .group, nil: break

@@ -64,7 +64,7 @@ extension Scheduler {
             guard let node: Int = items[copy].node else { continue }
             let mayLead =
                 (promoted < settings.promoted ?? 1 || !input.resources[items[clone].resource].isManaged)
-                && barredPromotions[HeldInstance(clone: clone, node: node)] == nil
+                && withdrawnPromotions[HeldInstance(clone: clone, node: node)] == nil
             // Of a copied group, all members are promoted or none.
             if mayLead, items[copy].promotion.value >= 0,
                 primitives(of: copy).allSatisfy({ canLead($0) })

@@ -52,7 +52,7 @@ struct Scheduler {
     /// The clone instances that an earlier run has placed, and that an order or a colocation then held back.
     var heldInstances: Set<HeldInstance> = []
     /// The clone instances that their own promotion would stop, each with the constraint that would do that.
-    var barredPromotions: [HeldInstance: ScheduleObstacle] = [:]
+    var withdrawnPromotions: [HeldInstance: ScheduleObstacle] = [:]
     /// How many items are being placed or asked, each because of the one before it.
     var depth = 0
     /// One of thousands must not exhaust the thread's stack.
@@ -92,14 +92,14 @@ struct Scheduler {
         self.init(input)
         run()
         avoidHeldInstances()
-        barSelfDefeatingPromotions()
+        withdrawSelfDefeatingPromotions()
         if input.strategy != .default { makeRoomForDependents() }
     }
 
     /// Places everything again, with what earlier runs have found out and with a change to that.
     func repeated(_ change: (inout Scheduler) -> Void) -> Scheduler {
         var other: Scheduler = Scheduler(input)
-        (other.anchors, other.heldInstances, other.barredPromotions) = (anchors, heldInstances, barredPromotions)
+        (other.anchors, other.heldInstances, other.withdrawnPromotions) = (anchors, heldInstances, withdrawnPromotions)
         change(&other)
         other.run()
         return other

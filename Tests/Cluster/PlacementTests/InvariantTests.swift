@@ -17,7 +17,7 @@ struct InvariantTests {
             Self.check(decision.resource, on: node, plan, situation.input)
         }
         #expect(
-            Self.carriedOut(situation).places == situation.places,
+            situation.carriedOut.places == situation.places,
             "seed \(seed): a plan that was carried out changed"
         )
     }
@@ -45,18 +45,6 @@ struct InvariantTests {
     }
 
     /// The situation after the plan has been carried out and its moves have ended.
-    private static func carriedOut(_ situation: Situation) -> Situation {
-        let plan = situation.plan
-        return situation.changed { input in
-            input.current = [:]
-            for decision in plan.decisions {
-                if let node = decision.node {
-                    input.current[decision.resource] = CurrentPlace(node: node, active: true)
-                }
-            }
-        }
-    }
-
     private static func randomSituation(_ random: inout SeededGenerator) -> Situation {
         let names = (0..<Int.random(in: 1...8, using: &random)).map { "r\($0)" }
         var situation = Situation(nodes: .random(in: 1...4, using: &random), names)

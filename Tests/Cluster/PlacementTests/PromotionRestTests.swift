@@ -82,11 +82,10 @@ struct PromotionRestTests {
         for _ in 0..<30 {
             let plan = PlacementPlan(for: input)
             if plan.decisions.allSatisfy({ $0.node == input.current[$0.resource]?.node }) { return plan }
-            (input.current, input.promotionScores) = ([:], [:])
+            input.carryOut(plan)
+            input.promotionScores = [:]
             for (unit, decision) in zip(input.configuration.units, plan.decisions) {
-                guard let node = decision.node else { continue }
-                input.current[unit.name] = CurrentPlace(node: node, active: true)
-                guard let instance = unit.copy else { continue }
+                guard let node = decision.node, let instance = unit.copy else { continue }
                 let known = input.promotionScores[instance.resource]?[node] ?? Score(5)
                 input.promotionScores[instance.resource, default: [:]][node] = instance.isPromotion ? Score(10) : known
             }

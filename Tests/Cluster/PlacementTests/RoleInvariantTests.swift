@@ -34,21 +34,9 @@ struct RoleInvariantTests {
         }
         var last = situation
         // What failed, or was preferred, may have one thing follow another.
-        for _ in 0..<3 { last = Self.carriedOut(last) }
-        #expect(Self.carriedOut(last).places == last.places, "seed \(seed): a plan that was carried out changes")
+        for _ in 0..<3 { last = last.carriedOut }
+        #expect(last.carriedOut.places == last.places, "seed \(seed): a plan that was carried out changes")
         return true
-    }
-
-    private static func carriedOut(_ situation: Situation) -> Situation {
-        let plan = situation.plan
-        return situation.changed { input in
-            input.current = [:]
-            for decision in plan.decisions {
-                if let node = decision.node {
-                    input.current[decision.resource] = CurrentPlace(node: node, active: true)
-                }
-            }
-        }
     }
 
     private static func randomSituation(_ random: inout SeededGenerator) -> Situation {

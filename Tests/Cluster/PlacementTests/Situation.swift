@@ -28,6 +28,9 @@ struct Situation {
     /// The numbers of nodes by resource, in the order of the configuration; 0 for nowhere.
     var places: [UInt8] { plan.decisions.map { $0.node?.rawValue ?? 0 } }
 
+    /// The situation once the plan is carried out.
+    var carriedOut: Situation { changed { $0.carryOut(plan) } }
+
     func changed(_ change: (inout PlacementInput) -> Void) -> Situation {
         var result = self
         change(&result.input)
@@ -84,5 +87,14 @@ struct Situation {
 
     func moving(_ resource: ResourceName, to node: UInt8) -> Situation {
         changed { $0.moves[resource] = NodeID(node) }
+    }
+}
+
+extension PlacementInput {
+    mutating func carryOut(_ plan: PlacementPlan) {
+        current = [:]
+        for decision in plan.decisions {
+            current[decision.resource] = decision.node.map { CurrentPlace(node: $0, active: true) }
+        }
     }
 }

@@ -33,10 +33,7 @@ struct OracleTests {
 
     @Test
     func `The import lists that a replica waits if it was stopped beside the lost primary`() throws {
-        let stored = try Self.stored()
-        var rest = stored.chains[Int(2403 - stored.firstSeed)].makeIterator()
-        let verdicts = try ClusterChain.compare(seed: 2403) { _, _ in rest.next().map(StoredOutcomes.answers) ?? [] }
-        #expect(verdicts.contains(.listed(.staleReplica)))
+        #expect(try Self.verdicts(on: 2403, Self.stored()).contains(.listed(.staleReplica)))
     }
 
     private static func stored() throws -> StoredOutcomes {
@@ -50,24 +47,26 @@ struct OracleTests {
     private static func replay(_ count: Int, of stored: StoredOutcomes) {
         let problems = Mutex<[String]>([])
         DispatchQueue.concurrentPerform(iterations: count) { chain in
-            let seed = stored.firstSeed + UInt64(chain)
-            let found = Self.compare(seed, stored.chains[chain])
+            let found = Self.compare(stored.firstSeed + UInt64(chain), stored)
             problems.withLock { $0 += found }
         }
         for problem in problems.withLock({ $0 }) { Issue.record("\(problem)") }
     }
 
     /// The differences in a chain that the import does not list.
-    private static func compare(_ seed: UInt64, _ words: [String]) -> [String] {
-        var rest = words.makeIterator()
+    private static func compare(_ seed: UInt64, _ stored: StoredOutcomes) -> [String] {
         do {
-            let verdicts = try ClusterChain.compare(seed: seed) { _, _ in
-                rest.next().map { StoredOutcomes.answers($0) } ?? []
+            return try verdicts(on: seed, stored).compactMap {
+                if case .unexplained(let story) = $0 { story } else { nil }
             }
-            return verdicts.compactMap { if case .unexplained(let story) = $0 { story } else { nil } }
         } catch {
             return ["seed \(seed): \(error)"]
         }
+    }
+
+    private static func verdicts(on seed: UInt64, _ stored: StoredOutcomes) throws -> [ClusterVerdict] {
+        var rest = stored.words(of: seed).makeIterator()
+        return try ClusterChain.compare(seed: seed) { _, _ in rest.next().map(StoredOutcomes.answers) ?? [] }
     }
 
     @Test

@@ -5,29 +5,29 @@ import ClusterModel
 /// A promotion can evict a resource that the instance starts after. The instance then stops and loses its promotion
 /// score, so the next plan would start both again, and promote another instance with the same effect.
 extension Scheduler {
-    /// Bars one held instance of each clone per round, so there are at most as many rounds as nodes.
-    mutating func barSelfDefeatingPromotions() {
+    /// Each round withdraws at least one promotion of a clone, so there are at most as many rounds as nodes.
+    mutating func withdrawSelfDefeatingPromotions() {
         for _ in input.nodes.indices {
             let held: [HeldInstance: ScheduleObstacle] = heldPromotions
             if held.isEmpty { return }
             let unpromoted: Scheduler = repeated { trial in
                 for (instance, obstacle) in held {
                     for node in input.nodes.indices {
-                        trial.barredPromotions[HeldInstance(clone: instance.clone, node: node)] = obstacle
+                        trial.withdrawnPromotions[HeldInstance(clone: instance.clone, node: node)] = obstacle
                     }
                 }
             }
             // An instance that waits for another reason may have the newest data, and so keeps its claim.
             let freed: [HeldInstance: ScheduleObstacle] = held.filter { unpromoted.isUp($0.key) }
             if freed.isEmpty { return }
-            self = repeated { $0.barredPromotions.merge(freed) { old, _ in old } }
+            self = repeated { $0.withdrawnPromotions.merge(freed) { old, _ in old } }
         }
     }
 
-    /// What would stop an instance of this primitive on the first node where its promotion was barred.
-    func promotionBar(of resource: Int) -> ScheduleObstacle? {
+    /// What would stop an instance of this primitive on the first node where its promotion was withdrawn.
+    func withdrawalCause(of resource: Int) -> ScheduleObstacle? {
         let clone: Int = itemOf[resource]
-        return input.nodes.indices.lazy.compactMap { barredPromotions[HeldInstance(clone: clone, node: $0)] }.first
+        return input.nodes.indices.lazy.compactMap { withdrawnPromotions[HeldInstance(clone: clone, node: $0)] }.first
     }
 
     /// The instances that were chosen for promotion and that a constraint keeps from running.
