@@ -427,6 +427,13 @@ struct ClusterHealthTests {
         #expect(remedy.hasPrefix("check power, network and havend on b") && remedy.hasSuffix("stonith confirm b --yes"))
     }
 
+    @Test(arguments: [(["b"], "b is off and has"), (["b", "c"], "b, c are off and have")])
+    func `The remedy for a lost quorum names the nodes to confirm`(nodes: [NodeName], text: String) throws {
+        var view = try healthy()
+        (view.quorum.isQuorate, view.quorum.confirmable) = (false, nodes)
+        #expect(ClusterHealth(view).problems.first?.remedy?.contains("make sure that \(text) no newer data") == true)
+    }
+
     @Test(arguments: [1, 2])
     func `Missing nodes join the lost quorum only if there is one`(missing: Int) throws {
         var view = try healthy()

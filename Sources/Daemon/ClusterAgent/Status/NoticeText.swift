@@ -19,9 +19,9 @@ enum NoticeText {
             "may still run on \(name(node)), which could keep it while other nodes were stopped: if \(name(node)) is "
                 + "off and is not being fenced, run: \(QuorumView.confirmation(of: [name(node)]))"
         case .mayBeStale(let node):
-            "waits for \(name(node)), which stopped last and may have newer data: start it, end its standby and clean "
-                + "up its failures; if that is not possible or does not help, stop it and accept the loss with: "
-                + QuorumView.confirmation(of: [name(node)])
+            "waits for \(name(node)), which stopped last and may have newer data: start it, end its standby or "
+                + "maintenance and clean up its failures; if that is not possible or does not help, stop it and accept "
+                + "the loss with: " + QuorumView.confirmation(of: [name(node)])
         case .stillAnswers:
             "is not started while another host answers for it, as a node without a quorum does with last-node-serves: "
                 + "restore that node's heartbeats, or stop it"
