@@ -43,6 +43,7 @@ struct SiteScenarioTests {
             (97_000_014_568, "no-devices-2+last-node-serves standby:idle dead-ports:active"),
             (12_289_836_532, "unfenced-2 blocked-heartbeats reboot:active"),
             (12_289_837_719, "devices-2+last-node-serves standby:active crash:active"),
+            (12_289_842_571, "no-devices-2+last-node-serves maintenance power-cut:1"),
             (
                 97_000_000_167,
                 "unfenced-2 blocked-heartbeats edit shutdowns:0 shutdowns:0 switch:heartbeat+service+bmc power-cut:0"

@@ -14,7 +14,7 @@ struct ChangeLedger: Sendable {
 
     private var entries: [Entry] = []
     private var count: Int = 0
-    /// The hosts without which a majority has started, and which have not been part of one since.
+    /// The hosts without which a majority has started or a pair has written, and which have not been back since.
     private var leftBehind: Set<Int> = []
 
     mutating func nextAttribute() -> String {
@@ -58,6 +58,15 @@ struct ChangeLedger: Sendable {
         forfeit(unlessOn: hosts)
         leftBehind = Set(members).subtracting(hosts)
     }
+
+    /// A primary on one side of an unfenced pair outranks the changes of a stopped peer, even those that it accepts later.
+    mutating func notePrimary(among hosts: [Int], without stopped: [Int]) {
+        forfeit(unlessOn: hosts)
+        leftBehind.formUnion(stopped)
+    }
+
+    /// The nodes of an unfenced pair hear each other again.
+    mutating func noteReunion() { leftBehind = [] }
 
     /// The disk of a host is lost or reverted.
     mutating func erase(_ index: Int) {

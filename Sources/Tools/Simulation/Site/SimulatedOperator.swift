@@ -60,12 +60,26 @@ struct SimulatedOperator {
         return try declare(names, on: index)
     }
 
-    /// Ends a maintenance again whose end only the nodes that were declared off had.
+    /// Ends a maintenance again if the cluster has reported that it discarded its end; returns whether it did.
+    func repeatDiscardedEndOfMaintenance() throws(SimulationFailure) -> Bool {
+        guard let index: Int = site.reachable.first(where: site.hasQuorum) else { return false }
+        let names: [NodeName] = inMaintenance(on: index)
+        let wasDiscarded: Bool = site.cluster.discarded.contains { saved in
+            saved.nodes.contains { names.contains($0.name) && !$0.maintenance }
+        }
+        if wasDiscarded { try endMaintenance(on: index) }
+        return wasDiscarded
+    }
+
+    /// Ends a maintenance again whose end only other nodes had.
     private func endMaintenance(on index: Int) throws(SimulationFailure) {
-        let nodes: [Node] = site.hosts[index].agent?.core.state.configuration.nodes ?? []
-        let names: [NodeName] = nodes.filter(\.maintenance).map(\.name)
+        let names: [NodeName] = inMaintenance(on: index)
         guard !names.isEmpty else { return }
         _ = try site.request(.edit(.setMaintenance(nodes: names, maintenance: false), expected: nil), on: index)
+    }
+
+    private func inMaintenance(on index: Int) -> [NodeName] {
+        site.hosts[index].agent?.core.state.configuration.nodes.filter(\.maintenance).map(\.name) ?? []
     }
 
     private func declare(_ names: [NodeName], on index: Int) throws(SimulationFailure) -> String? {

@@ -32,8 +32,6 @@ final class SimulatedSite {
     var unjoined: Set<Int> = []
     /// The hosts that were off when another joined, and have not had a quorum since; they do not know that host.
     var outdated: Set<Int> = []
-    /// The hosts of an unfenced pair that had no agent while a primary ran, and have not heard their peer since.
-    private(set) var outranked: Set<Int> = []
     /// The host that an operator has put in standby.
     var standby: Int?
     /// The hosts that hear each other, and since when.
@@ -125,16 +123,14 @@ final class SimulatedSite {
         nextWrite = now + Self.writeInterval
         database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
         noteChanges()
-        // A primary on this side outranks the changes that only a stopped peer has.
-        if setup.splits, !database.primaries.isEmpty {
-            changes.forfeit(unlessOn: powered)
-            outranked.formUnion(members.filter { hosts[$0].agent == nil })
+        if setup.splits, !database.primaries.isEmpty, hearing != members {
+            changes.notePrimary(among: powered, without: members.filter { hosts[$0].agent == nil })
         }
-        if hearing == members { outranked = [] }
     }
 
     /// Notes which acknowledged changes each node shows.
     func noteChanges() {
+        if setup.splits, hearing == members { changes.noteReunion() }
         for index in powered {
             if let agent: SimulatedHost.Agent = hosts[index].agent {
                 changes.see(on: index, agent.core.state.configuration)

@@ -131,6 +131,9 @@ struct SiteEvents {
         let before: [Int] = site.powered
         try site.wait(site.cluster.options.hardware.bootTime + .seconds(2))
         try hold(for: Self.recoveryTime) { missing().isEmpty }
+        if missing() == [.database], try SimulatedOperator(site: site).repeatDiscardedEndOfMaintenance() {
+            try hold(for: Self.recoveryTime) { missing().isEmpty }
+        }
         if let service: SiteService = missing().first {
             throw site.cluster.failure("G4: the \(service) stays down, although no operator should be needed")
         }
@@ -266,9 +269,6 @@ struct SiteEvents {
         else { return }
         site.noteChanges()
         site.changes.acknowledge(attribute, on: index, splits: site.setup.splits, isStale: site.owners.hasStaleSide)
-        if site.outranked.contains(index), site.hearing != site.members {
-            site.changes.forfeit(unlessOn: site.members.filter { $0 != index })
-        }
         site.noteChanges()
     }
 
