@@ -54,6 +54,8 @@ def judge(step: Step, call: list[str], exit_code: int | None, lines: list[str]) 
         return Verdict.COULD_NOT_RUN, reason
     if failure and step.has_goals and failure[1] == "1":
         return Verdict.GOAL_MISSED, reason
+    if failure and step.only_goals and (missed := re.search(step.only_goals, "\n".join(lines))):
+        return Verdict.GOAL_MISSED, missed[1].strip()
     return Verdict.FAILED, reason
 
 

@@ -15,6 +15,8 @@ class Step:
     is_lab: bool = False
     # Such a benchmark exits with 1 only if it has measured everything and missed a goal for speed.
     has_goals: bool = False
+    # For a step that has goals beside its checks: a pattern for the end of an output that lists only missed goals.
+    only_goals: str | None = None
 
 
 def plain(*targets: str, is_lab: bool = False, has_goals: bool = False) -> list[Step]:
@@ -38,7 +40,7 @@ def all_steps() -> list[Step]:
         *plain("endure", "endure-scale", "endure-memory", "endure-prove", is_lab=True),
         Step("drill", [["drill", "EVENTS=@holder"]], is_lab=True),
         *plain("drill-prove", "drill-standby", is_lab=True),
-        *plain("soak"),
+        Step("soak", [["soak"]], only_goals=r"VERDICT: NOT GOOD\n(  \w+: the idle .*\n)+(?!  )"),
         *plain("bench-lb", "bench-changes", "bench-scrape", "bench-heartbeat", has_goals=True),
         *plain("bench-instructions", "bench-detection", "bench-placement"),
     ]

@@ -75,6 +75,30 @@ struct ReleaseCheckTests {
     }
 
     @Test
+    func `A soak misses a goal only if nothing but the idle cost is wrong`() throws {
+        let text = try output(
+            #"""
+            idle='VERDICT: NOT GOOD\n  ctl1: the idle proxy uses 21 MB\n'
+            script soak "printf '${idle}removed\n'; exit 1"
+            check STEPS=soak
+            rows soak
+            script soak "printf '$idle  normal priority: ctl2 lost its lease once\n'; exit 1"
+            check STEPS=soak
+            rows soak
+            """#
+        )
+        #expect(
+            text == """
+                unsuccessful
+                soak, goal missed, ctl1: the idle proxy uses 21 MB
+                unsuccessful
+                soak, FAILED, normal priority: ctl2 lost its lease once
+
+                """
+        )
+    }
+
+    @Test
     func `A selection reaches no step, and other settings reach all and are shown`() throws {
         let text = try output(
             """
