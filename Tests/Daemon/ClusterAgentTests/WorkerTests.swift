@@ -32,6 +32,26 @@ struct WorkerTests {
     private let gate = DispatchSemaphore(value: 0)
 
     @Test
+    func `A worker that is behind gets few configurations, and more once it has caught up`() throws {
+        let (worker, quota) = (try JobWorker(name: "test", limit: 1000), ConfigurationQuota())
+        func post(_ version: Int) -> Bool {
+            quota.admit {
+                worker.offer {
+                    quota.release()
+                    trace.add("\(version)")
+                }
+            }
+        }
+        worker.run { gate.wait() }
+        for _ in 1...100 { #expect(!quota.admit { false }) }
+        #expect((1...100).filter(post) == Array(1...16))
+        gate.signal()
+        #expect(trace.next(16).last == "16")
+        #expect(post(100))
+        #expect(trace.next(1) == ["100"])
+    }
+
+    @Test
     func `A full worker refuses an offer, and runs the other jobs in order`() throws {
         let worker = try JobWorker(name: "test", limit: 1)
         worker.run {
