@@ -1,4 +1,5 @@
 import Primitives
+import Recovery
 import Testing
 
 @testable import ClusterAgent
