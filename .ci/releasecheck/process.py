@@ -5,11 +5,13 @@ import os
 import shlex
 import signal
 import subprocess
+import time
 from pathlib import Path
 from typing import BinaryIO
 
 # Seconds for an interrupted lab to remove its hosts.
 CLEANUP_TIMEOUT: int = 120
+POLL_INTERVAL: float = 0.1
 # This much of a call's output is read to judge it.
 TAIL_BYTES: int = 65536
 # The labs have a variable STEPS too.
@@ -49,9 +51,13 @@ def make(arguments: list[str], log: Path, timeout: int) -> tuple[int | None, lis
 
 def _end(child: subprocess.Popen[bytes]) -> None:
     """Ends the whole group, so that nothing runs beside the next step."""
-    with contextlib.suppress(ProcessLookupError, subprocess.TimeoutExpired):
-        os.killpg(child.pid, signal.SIGTERM)
-        child.wait(CLEANUP_TIMEOUT)
+    deadline: float = time.monotonic() + CLEANUP_TIMEOUT
     with contextlib.suppress(ProcessLookupError):
+        os.killpg(child.pid, signal.SIGTERM)
+        # make ends with its shell, before the lab has removed its hosts.
+        while time.monotonic() < deadline:
+            child.poll()
+            os.killpg(child.pid, 0)
+            time.sleep(POLL_INTERVAL)
         os.killpg(child.pid, signal.SIGKILL)
     child.wait()

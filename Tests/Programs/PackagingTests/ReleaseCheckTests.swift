@@ -132,6 +132,23 @@ struct ReleaseCheckTests {
     }
 
     @Test
+    func `An interrupted lab may clean up after make has ended`() throws {
+        let text = try output(
+            #"""
+            cat >.build-scripts/lab.sh <<'END'
+            trap 'while kill -0 $make; do :; done; echo removed >.build-scripts/state; exit' TERM
+            kill $(cat .build-scripts/pid)
+            while :; do :; done
+            END
+            script model 'make=$PPID sh .build-scripts/lab.sh; :'
+            sh -c 'echo $$ >.build-scripts/pid; exec .ci/release-check model' >.build-scripts/output || echo "exit $?"
+            cat .build-scripts/state
+            """#
+        )
+        #expect(text == "exit 130\nremoved\n")
+    }
+
+    @Test
     func `A step that hangs fails, and an interrupted run forgets earlier passes`() throws {
         let text = try output(
             """
