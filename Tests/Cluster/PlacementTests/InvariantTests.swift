@@ -44,7 +44,6 @@ struct InvariantTests {
         }
     }
 
-    /// The situation after the plan has been carried out and its moves have ended.
     private static func randomSituation(_ random: inout SeededGenerator) -> Situation {
         let names = (0..<Int.random(in: 1...8, using: &random)).map { "r\($0)" }
         var situation = Situation(nodes: .random(in: 1...4, using: &random), names)
