@@ -9,7 +9,17 @@ public final class Mailbox<Message: Sendable>: Sendable {
         /// Older than `incoming`, the oldest last.
         var outgoing: [Message] = []
         var dropped: UInt64 = 0
+        /// How many of `incoming` are large.
+        var large: Int = 0
+
+        mutating func takeIncoming() -> [Message] {
+            large = 0
+            return exchange(&incoming, with: [])
+        }
     }
+
+    /// How many large messages may wait, such as whole configurations: `limit` of them could take gigabytes.
+    private static var mostLarge: Int { 16 }
 
     /// Register its descriptor for reading; it is readable while messages wait.
     public let wakeUp: WakeUp
@@ -26,13 +36,14 @@ public final class Mailbox<Message: Sendable>: Sendable {
     public var dropped: UInt64 { queue.withLock { $0.dropped } }
 
     /// Puts a message in; false when the mailbox is full and the message was dropped.
-    public func post(_ message: Message) -> Bool {
+    public func post(_ message: Message, isLarge: Bool = false) -> Bool {
         let taken: Bool = queue.withLock { queue in
-            guard queue.incoming.count + queue.outgoing.count < limit else {
+            guard queue.incoming.count + queue.outgoing.count < limit, !isLarge || queue.large < Self.mostLarge else {
                 queue.dropped += 1
                 return false
             }
             queue.incoming.append(message)
+            if isLarge { queue.large += 1 }
             return true
         }
         if taken { wakeUp.ring() }
@@ -49,8 +60,8 @@ public final class Mailbox<Message: Sendable>: Sendable {
     public func takeAll() -> [Message] {
         wakeUp.clear()
         return queue.withLock { queue in
-            defer { (queue.outgoing, queue.incoming) = ([], []) }
-            return Array(queue.outgoing.reversed()) + queue.incoming
+            defer { queue.outgoing = [] }
+            return Array(queue.outgoing.reversed()) + queue.takeIncoming()
         }
     }
 
@@ -64,7 +75,7 @@ public final class Mailbox<Message: Sendable>: Sendable {
 
     private func next() -> Message? {
         queue.withLock { queue in
-            if queue.outgoing.isEmpty { queue.outgoing = exchange(&queue.incoming, with: []).reversed() }
+            if queue.outgoing.isEmpty { queue.outgoing = queue.takeIncoming().reversed() }
             return queue.outgoing.popLast()
         }
     }

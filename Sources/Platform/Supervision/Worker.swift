@@ -45,7 +45,9 @@ public final class Worker<Message: Sendable>: Sendable {
     }
 
     /// Sends a message; false when too many wait already, in which case it was dropped.
-    public func post(_ message: Message) -> Bool { mailbox.post(message) }
+    ///
+    /// Only a few large messages may wait, whatever the limit is.
+    public func post(_ message: Message, isLarge: Bool = false) -> Bool { mailbox.post(message, isLarge: isLarge) }
 
     /// Sends a message that must not be dropped; see `Mailbox.deliver`.
     public func deliver(_ message: Message) { mailbox.deliver(message) }

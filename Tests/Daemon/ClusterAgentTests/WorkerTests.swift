@@ -32,21 +32,18 @@ struct WorkerTests {
     private let gate = DispatchSemaphore(value: 0)
 
     @Test
-    func `A worker that is behind gets few configurations, and more once it has caught up`() throws {
-        let (worker, quota) = (try JobWorker(name: "test", limit: 1000), ConfigurationQuota())
-        func post(_ version: Int) -> Bool {
-            quota.admit {
-                worker.offer {
-                    quota.release()
-                    trace.add("\(version)")
-                }
-            }
+    func `A worker that is behind gets few large messages, and more once it has caught up`() throws {
+        let worker = try JobWorker(name: "test", limit: 1000)
+        func post(_ version: Int) -> Bool { worker.post({ _ in trace.add("\(version)") }, isLarge: true) }
+        worker.run {
+            trace.add("blocked")
+            gate.wait()
         }
-        worker.run { gate.wait() }
-        for _ in 1...100 { #expect(!quota.admit { false }) }
+        #expect(trace.next(1) == ["blocked"])
         #expect((1...100).filter(post) == Array(1...16))
+        #expect(worker.offer { trace.add("small") })
         gate.signal()
-        #expect(trace.next(16).last == "16")
+        #expect(trace.next(17).suffix(2) == ["16", "small"])
         #expect(post(100))
         #expect(trace.next(1) == ["100"])
     }

@@ -33,7 +33,6 @@ final class AlertService {
 
     let statistics: AlertStatistics = AlertStatistics()
     private let worker: Worker<AlertWorker.Message>
-    private let quota: ConfigurationQuota = ConfigurationQuota()
     /// Messages for peers.
     ///
     /// Only the newest for each is kept, because it supersedes the earlier ones.
@@ -65,12 +64,8 @@ final class AlertService {
         }
         // The thread keeps its closure, which must not keep the stored log alive.
         let node: Locked<NodeCore?> = Locked(parts.core)
-        worker = try Worker(name: "alerts", limit: Self.mailboxLimit) { [quota] loop in
-            let alerts: AlertWorker = AlertWorker(context, node: node.withLock { $0.take() }, loop: loop)
-            return { message in
-                if case .configuration = message { quota.release() }
-                alerts.handle(message)
-            }
+        worker = try Worker(name: "alerts", limit: Self.mailboxLimit) { loop in
+            AlertWorker(context, node: node.withLock { $0.take() }, loop: loop).handle
         }
         timeline.subscribe { [worker] in _ = worker.post(.events($0)) }
     }
@@ -83,7 +78,7 @@ final class AlertService {
             level = core.state.protocolLevel
         }
         if version != core.state.version, version != nil || (core.hasReplayedLog && !core.awaitsLogReplay),
-            quota.admit({ worker.post(.configuration(core.state.configuration, since: Clock.monotonic())) })
+            worker.post(.configuration(core.state.configuration, since: Clock.monotonic()), isLarge: true)
         {
             (version, hasAlerts) = (core.state.version, core.state.configuration.alerts != nil)
         }

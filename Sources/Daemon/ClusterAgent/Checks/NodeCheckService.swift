@@ -26,19 +26,15 @@ final class NodeCheckService: Sendable {
     private static let exitWait: DispatchTimeInterval = .seconds(5)
 
     private let worker: Worker<NodeCheckWorker.Message>
-    private let quota: ConfigurationQuota = ConfigurationQuota()
     private let results: Locked<[String: NodeCheckState]> = Locked([Fitness.everyCheck: .uncertain])
     private let posted: Mutex<Posted> = Mutex(Posted())
 
     init(node: NodeID, paths: AgentPaths, log: Logger) throws(SystemError) {
-        worker = try Worker(name: "node-checks", limit: Self.mailboxLimit, isVital: true) { [results, quota] loop in
-            let checks = NodeCheckWorker(node: node, records: NotifyRecords(paths), loop: loop, log: log) { states in
+        worker = try Worker(name: "node-checks", limit: Self.mailboxLimit, isVital: true) { [results] loop in
+            NodeCheckWorker(node: node, records: NotifyRecords(paths), loop: loop, log: log) { states in
                 results.withLock { $0 = states }
             }
-            return { message in
-                if case .configuration = message { quota.release() }
-                checks.handle(message)
-            }
+            .handle
         }
     }
 
@@ -61,7 +57,7 @@ final class NodeCheckService: Sendable {
         var sent: Posted = posted.withLock { $0 }
         if sent.version != version {
             let new: ClusterConfiguration = configuration()
-            guard quota.admit({ worker.post(.configuration(new)) }) else { return }
+            guard worker.post(.configuration(new), isLarge: true) else { return }
             sent.version = version
             sent.watched = Set((new.notifyScripts ?? []).flatMap(\.resources).flatMap(new.members(of:)))
         }
