@@ -183,7 +183,7 @@ endure:
 endure-scale:
 	$(ENDURE) scale $(ARGS)
 
-# The agents' memory must level off over 10,000 configuration changes.
+# The agents' memory must level off over 20,000 configuration changes.
 endure-memory:
 	$(ENDURE) memory $(ARGS)
 

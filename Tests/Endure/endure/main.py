@@ -40,7 +40,7 @@ def parse_arguments() -> argparse.Namespace:
     scale.add_argument("--listeners", type=int, default=400)
     scale.add_argument("--resources", type=int, default=300)
     memory = modes.add_parser("memory", help="the agents' memory over many changes")
-    memory.add_argument("--changes", type=int, default=10_000)
+    memory.add_argument("--changes", type=int, default=20_000)
     modes.add_parser("prove", help="show that every checker can fail")
     options = parser.parse_args()
     if options.nodes == 2 and options.mode != "faults":

@@ -11,8 +11,8 @@ from .trial import Trial
 SAMPLES = 10
 # A part must outlast the interval of the heap trace.
 FEWEST_CYCLES = 20
-# What an agent's heap in use may gain in the second half of the changes, in which its alert ledger is still filling.
-ALLOWANCE_KIB = 2048
+# What an agent's heap in use may gain in the second half of the changes. The alert ledger fills in the first 9,000.
+ALLOWANCE_KIB = 1536
 # Resident memory has only a ceiling: it rises in steps whenever glibc gives another thread an arena.
 RESIDENT_LIMIT_KIB = 48 * 1024
 
