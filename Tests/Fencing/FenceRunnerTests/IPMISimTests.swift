@@ -3,6 +3,7 @@ import ClusterModel
 import LinuxIO
 import Primitives
 import Processes
+import Synchronization
 import TestSupport
 import Testing
 
@@ -80,11 +81,17 @@ final class SimulatedController {
     }
 }
 
-/// A UDP port of the loopback interface that nobody uses right now.
+/// Below the ephemeral range, where the kernel could give a port away again before a slow program has bound it.
+private let unusedPorts: Mutex<Range<UInt16>> = Mutex(20_000..<32_768)
+
+/// A UDP port of the loopback interface that nobody uses, and that no other test gets.
 func freePort() throws -> UInt16 {
     let loopback = try #require(IPAddress("127.0.0.1"))
-    let socket = try DatagramSocket(binding: loopback, port: 0)
-    return try #require(SocketAddress.local(of: socket.descriptor.number)?.endpoint?.port)
+    while true {
+        let next: UInt16? = unusedPorts.withLock { $0.popFirst() }
+        let port = try #require(next)
+        if (try? DatagramSocket(binding: loopback, port: port)) != nil { return port }
+    }
 }
 
 /// Sends ASF presence pings (IPMI 2.0, 13.2.3) until a pong comes.
