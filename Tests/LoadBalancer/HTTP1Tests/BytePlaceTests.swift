@@ -58,10 +58,10 @@ struct BytePlaceTests {
             for byte in Self.every {
                 bytes[place] = byte
                 let text = Array("POST / HTTP/1.1\r\nHost: a\r\n".utf8) + bytes + Array(": \(value)\r\n\r\n".utf8)
-                let (progress, head) = HeadReading.request(text)
-                guard progress == .complete(end: text.count) else { continue }
+                let read = HeadReading.request(text)
+                guard read.progress == .complete(end: text.count) else { continue }
                 let isSame = byte == letter || (letter != UInt8(ascii: "-") && byte == letter ^ 0x20)
-                #expect((head.framing != .none) == isSame, "byte \(byte) at \(place)")
+                #expect((read.head.framing != .none) == isSame, "byte \(byte) at \(place)")
             }
         }
     }

@@ -2,25 +2,31 @@ import HTTP1
 
 /// Reads requests and responses from text, as tests like them.
 enum HeadReading {
-    static func request(_ text: String) -> (progress: HeadProgress, head: RequestHead) {
+    /// Not a tuple: the compiler copies those field by field, which takes it minutes for a head's 1,024 rows.
+    struct Outcome<Head> {
+        let progress: HeadProgress
+        let head: Head
+    }
+
+    static func request(_ text: String) -> Outcome<RequestHead> {
         request(Array(text.utf8))
     }
 
-    static func request(_ bytes: [UInt8]) -> (progress: HeadProgress, head: RequestHead) {
+    static func request(_ bytes: [UInt8]) -> Outcome<RequestHead> {
         var head = RequestHead()
         let progress = head.read(bytes.span)
-        return (progress, head)
+        return Outcome(progress: progress, head: head)
     }
 
     static func response(
         _ text: String,
         to method: Method = .get,
         mayUpgrade: Bool = false
-    ) -> (progress: HeadProgress, head: ResponseHead) {
+    ) -> Outcome<ResponseHead> {
         var head = ResponseHead()
         let bytes = Array(text.utf8)
         let progress = head.read(bytes.span, to: method, mayUpgrade: mayUpgrade)
-        return (progress, head)
+        return Outcome(progress: progress, head: head)
     }
 
     /// What a server would see of a request.
