@@ -165,7 +165,9 @@ lab: $(if $(HAVEN_BIN),,$(if $(IS_FIRST_TOUR),unoptimized-programs,build))
 	@"$(or $(HAVEN_BIN),$(if $(IS_FIRST_TOUR),$(CURDIR)/.build/debug,$(BUILT)))/haven" lab tour --runs $(or $(RUNS),1) \
 	  --profile $(or $(PROFILE),lan) $(if $(KEEP),--keep) $(if $(IS_FIRST_TOUR),--safety-only) --report lab-report.json
 
+# Builds as little as possible, so it optimizes the cores only if the last build did.
 .PHONY: unoptimized-programs
+unoptimized-programs: OPTIMIZED_CORES = $(shell grep -qs -e -assert-config .build/debug.yaml && echo 1)
 unoptimized-programs: build-dependencies
 	HAVEN_TESTS='$(file <packaging/programs)' $(BUILD_TESTS)
 
@@ -200,7 +202,11 @@ model:
 # A build by whole modules is faster from scratch, but not incremental, and crashes have no line numbers. A fresh clone
 # builds that way. A change recompiles everything, so later builds follow the last one unless WHOLE_MODULES=1 or 0 is set.
 WHOLE_MODULES ?= $(shell [ -e .build/debug.yaml ] && ! grep -q -e -disable-batch-mode .build/debug.yaml || echo 1)
-BUILD_TESTS = $(SWIFT) build --build-tests $(if $(filter-out 0,$(WHOLE_MODULES)),$(file <.ci/whole-module-flags))
+# It also optimizes the cores (see Package.swift), unless OPTIMIZED_CORES=0 is set.
+OPTIMIZED_CORES = 1
+BUILD_TESTS = $(if $(filter-out 0,$(WHOLE_MODULES)), \
+  HAVEN_OPTIMIZED_CORES=$(OPTIMIZED_CORES) $(SWIFT) build --build-tests $(file <.ci/whole-module-flags), \
+  $(SWIFT) build --build-tests)
 
 # Runs all tests in parallel; FILTER=regex selects tests and builds only what they need, JOBS=n limits the concurrent
 # suites. See docs/internals/testing.md.

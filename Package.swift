@@ -689,6 +689,15 @@ for target in targets where unoptimized.contains(target.name) && Context.environ
     target.swiftSettings?.append(.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))
 }
 
+// The tests spend most of their time in these, so optimizing them saves more than it costs. Assertions stay on.
+let cores: Set<String> = [
+    "Bytes", "CIBReplay", "ClusterModel", "Consensus", "LinuxIO", "Netlink", "NodeCore", "PacemakerCIB", "Placement",
+    "Primitives", "RandomClusters", "Readiness", "Recovery", "ReplicatedState", "Simulation", "TransportCore", "XML",
+]
+for target in targets where cores.contains(target.name) && Context.environment["HAVEN_OPTIMIZED_CORES"] == "1" {
+    target.swiftSettings?.append(.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug)))
+}
+
 let package = Package(
     name: "haven",
     dependencies: [
