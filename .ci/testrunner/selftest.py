@@ -69,6 +69,15 @@ class RunnerTests(unittest.TestCase):
         self.assertEqual(plan([FIRST, SECOND], [FIRST, SECOND], [])[0].filters, ("M.",))
         self.assertEqual(plan([FIRST], [FIRST, SECOND], [])[0].filters, (FIRST,))
 
+    def test_short_suites_share_a_process_and_slow_ones_do_not(self):
+        tests = [f"SimulationTests.S{number}/`x`()" for number in range(10)]
+        jobs = plan(tests, tests, ["SimulationTests.S3"])
+        names = ["SimulationTests.S3", "SimulationTests.S0 and 7 more", "SimulationTests.S9"]
+        self.assertEqual([job.name for job in jobs], names)
+        self.assertEqual(sorted(test for job in jobs for test in job.tests), tests)
+        for job in jobs:
+            self.assertEqual(tuple(test for test in tests if test.startswith(job.filters)), job.tests)
+
     def test_a_filter_needs_its_modules_and_their_programs(self):
         source = "extension A {\n  struct TLS {\n    func helper() {}\n    @Test(arguments: [1])\n    func `a b`(n: Int)"
         tests = {*declared_tests("ProxyTests", source), *declared_tests("XMLTests", "@Test func free() {}")}
