@@ -19,7 +19,7 @@ $(info make lab installs missing Debian packages, builds Haven, and injects faul
 $(info The first build takes $(if $(filter release,$(if $(IS_FIRST_TOUR),,$(CONFIGURATION))),11 to 22,3 to 6) minutes, and the tour 3.)
 else ifeq ($(MAKECMDGOALS)$(FILTER),test)
 $(info make test installs missing Debian packages, builds Haven and its tests, and runs them.)
-$(info The first build takes 8 to 16 minutes, less after make lab, and the tests 17 to 35. FILTER=regex selects tests.)
+$(info The first build takes 15 to 30 minutes, and the tests 20 to 40. FILTER=regex selects tests.)
 endif
 
 toolchain:
