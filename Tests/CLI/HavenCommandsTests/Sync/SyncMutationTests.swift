@@ -95,7 +95,8 @@ struct SyncMutationTests {
             let text = lines.joined(separator: "\n") + "\n"
             // Without a network, no name resolves.
             var check = Invocation("/usr/bin/unshare", ["--net", "--map-root-user", haproxy, "-c", "-f", "/dev/stdin"])
-            check.input = .bytes(Array(text.utf8))
+            // Haven also reads the files of HAProxy 2.0, the last version with this spelling.
+            check.input = .bytes(Array(text.replacing("\nredispatch\n", with: "\noption redispatch\n").utf8))
             let isValid = try ChildProcess.run(check, timeout: .seconds(60)).isSuccess
             verdicts.insert(isValid)
             site.deploy(text, to: [1])
