@@ -158,7 +158,7 @@ storage-lab: ground programs
 
 # The tour: builds three controllers on this host, injects faults and measures what clients see. Needs root. KEEP=1
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
-# to lab-report.json. By default it runs the unoptimized programs of `make test`, and does not enforce the times.
+# to lab-report.json. By default it runs the debug programs of `make test`, and does not enforce the times.
 # CONFIGURATION=release does, and so does HAVEN_BIN=directory, which tests those programs without a build.
 lab: $(if $(HAVEN_BIN),,$(if $(IS_FIRST_TOUR),unoptimized-programs,build))
 	@.ci/system-packages lab
