@@ -44,7 +44,7 @@ class Job:
     kind: Kind
     tests: tuple[str, ...]
     # As few as possible: Swift Testing matches each one against every test of the program.
-    filters: tuple[str, ...] = ()
+    filters: tuple[str, ...]
     further_suites: int = 0
 
     @property

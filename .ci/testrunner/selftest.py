@@ -10,7 +10,7 @@ from .summary import summarize
 from .targets import declared_tests, needed_targets
 
 FIRST, SECOND = "M.S/`first`()", "M.S/`second`()"
-JOB = Job("M.", Kind.WAIT, (FIRST, SECOND))
+JOB = Job("M.", Kind.WAIT, (FIRST, SECOND), ("M.",))
 
 
 def event(kind, test, text="", **more):
