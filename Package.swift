@@ -689,7 +689,7 @@ for target in targets where unoptimized.contains(target.name) && Context.environ
     target.swiftSettings?.append(.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release)))
 }
 
-// The tests spend most of their time in these, so optimizing them saves more than it costs. Assertions stay on.
+// Unoptimized, these slow down the simulator, the tests of the scheduler and the agents in labs. Assertions stay on.
 let cores: Set<String> = [
     "Bytes", "CIBReplay", "ClusterModel", "Consensus", "LinuxIO", "Netlink", "NodeCore", "PacemakerCIB", "Placement",
     "Primitives", "RandomClusters", "Readiness", "Recovery", "ReplicatedState", "Simulation", "TransportCore", "XML",
