@@ -160,15 +160,15 @@ storage-lab: ground programs
 # leaves the lab running, RUNS=n repeats all steps n times, PROFILE=fast|lan|wan selects the timing profile. Results go
 # to lab-report.json. By default it runs the debug programs of `make test`, and does not enforce the times.
 # CONFIGURATION=release does, and so does HAVEN_BIN=directory, which tests those programs without a build.
-lab: $(if $(HAVEN_BIN),,$(if $(IS_FIRST_TOUR),unoptimized-programs,build))
+lab: $(if $(HAVEN_BIN),,$(if $(IS_FIRST_TOUR),debug-programs,build))
 	@.ci/system-packages lab
 	@"$(or $(HAVEN_BIN),$(if $(IS_FIRST_TOUR),$(CURDIR)/.build/debug,$(BUILT)))/haven" lab tour --runs $(or $(RUNS),1) \
 	  --profile $(or $(PROFILE),lan) $(if $(KEEP),--keep) $(if $(IS_FIRST_TOUR),--safety-only) --report lab-report.json
 
 # Builds as little as possible, so it optimizes the cores only if the last build did.
-.PHONY: unoptimized-programs
-unoptimized-programs: OPTIMIZED_CORES = $(shell grep -qs -e -assert-config .build/debug.yaml && echo 1)
-unoptimized-programs: build-dependencies
+.PHONY: debug-programs
+debug-programs: OPTIMIZED_CORES = $(shell grep -qs -e -assert-config .build/debug.yaml && echo 1)
+debug-programs: build-dependencies
 	HAVEN_TESTS='$(file <packaging/programs)' $(BUILD_TESTS)
 
 # Random, overlapping faults against a lab cluster of NODES (3) for MINUTES (30), judged from outside. Needs root.
