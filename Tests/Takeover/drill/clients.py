@@ -7,6 +7,7 @@ postgresql, browser: HTTP with idle sessions too, and writer: a pool of which on
 import http.client
 import ssl
 import sys
+import threading
 import time
 import uuid
 from contextlib import closing, suppress
@@ -90,11 +91,16 @@ class Client:
         self._kind: str = kind
         self._address: str = address
         self._port: int = int(port)
+        # Released when a session has reached the server that it was to begin on.
+        self._placed: threading.Semaphore = threading.Semaphore(0)
 
     def start(self, interval: float) -> None:
-        background(self._send_requests, interval)
         for server in TLS_SERVERS if self._kind == "tls" else ("",):
             background(self._keep_session, server)
+            # Clients in step with the round robin could miss their server for ever. The event waits for the requests.
+            if server:
+                self._placed.acquire()
+        background(self._send_requests, interval)
         for offset in IDLE_OFFSETS if self._kind == "browser" else ():
             background(self._keep_session, "", IDLE_PAUSE, offset)
         for address in DATABASE_HOSTS if self._kind == "postgresql" else ():
@@ -123,6 +129,8 @@ class Client:
                     while connection.use():
                         if isinstance(connection, Web) and first_server not in ("", connection.server):
                             break
+                        if first_server:
+                            self._placed.release()
                         was_open, first_server = True, ""
                         time.sleep(pause)
                         while self._kind == "http" and SESSION_HOLD.exists():
