@@ -96,7 +96,7 @@ drill drill-prove: ground $(if $(HAVEN_BIN),,build)
 	@.ci/system-packages takeover drill
 	HAVEN_BIN="$(or $(HAVEN_BIN),$(BUILT))" Tests/Takeover/run-drill $(if $(filter drill-prove,$@),--prove) \
 	  --sites '$(SITES)' --events '$(EVENTS)' $(if $(SEED),--seed $(SEED)) $(if $(JOBS),--jobs $(JOBS)) \
-	  $(if $(RESULTS),--results '$(RESULTS)') $(if $(RECORD),--record)
+	  $(if $(RESULTS),--results '$(RESULTS)') $(if $(BASELINE),--baseline '$(BASELINE)') $(if $(RECORD),--record)
 
 # Compares the forecast for a standby with a real failover, for common resource agents and defects. Needs root; the same
 # command resumes. Takes SITES, EVENTS, JOBS, RESULTS and HAVEN_BIN. See docs/internals/drill.md.

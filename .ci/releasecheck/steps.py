@@ -38,7 +38,13 @@ def all_steps() -> list[Step]:
         *plain("container-lab", "kolla-lab", "ecmp-lab", is_lab=True),
         Step("storage-lab", [["storage-lab", f"EVENT={event}"] for event in ("primary", "secondary", "stale")], True),
         *plain("endure", "endure-scale", "endure-memory", "endure-prove", is_lab=True),
-        Step("drill", [["drill", "EVENTS=@holder"]], is_lab=True),
+        # Resource and fence agents run at the host's speed, so both stacks are measured here, one site at a time.
+        Step(
+            "drill",
+            [["drill", "EVENTS=@holder", "JOBS=2", "BASELINE=.build-drill/old-stack.jsonl"]],
+            is_lab=True,
+            only_goals=r"(Known limits: \d+); nothing else failed",
+        ),
         *plain("drill-prove", "drill-standby", is_lab=True),
         Step("soak", [["soak"]], only_goals=r"VERDICT: NOT GOOD\n(  \w+: the idle .*\n)+(?!  )"),
         *plain("bench-lb", "bench-changes", "bench-scrape", "bench-heartbeat", has_goals=True),

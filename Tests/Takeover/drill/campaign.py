@@ -42,9 +42,10 @@ def haven_version() -> str:
 
 
 class Campaign:
-    def __init__(self, directory: Path, is_recording: bool) -> None:
+    def __init__(self, directory: Path, baseline: Path, is_recording: bool) -> None:
         directory.mkdir(parents=True, exist_ok=True)
-        self.old: Results = Results(BASELINE)
+        baseline.parent.mkdir(parents=True, exist_ok=True)
+        self.old: Results = Results(baseline)
         self.version: str = haven_version()
         self._haven: Results = Results(directory / "haven.jsonl")
         self._directory: Path = directory

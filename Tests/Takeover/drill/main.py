@@ -14,7 +14,7 @@ from pathlib import Path
 from endure.lab import INTERRUPTED, SetupError, find_programs
 
 from . import comparison, plan
-from .campaign import Campaign, haven_version
+from .campaign import BASELINE, Campaign, haven_version
 from .proof import PLANTED, prove
 from .results import table
 from .sites import SITES, Site
@@ -37,6 +37,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, help="draw a sample that takes at most 20 minutes")
     parser.add_argument("--jobs", type=int, default=LABS_PER_PROCESSOR * len(os.sched_getaffinity(0)), help="labs")
     parser.add_argument("--results", type=Path, default=Path(__file__).parents[3] / ".build-drill")
+    parser.add_argument("--baseline", type=Path, default=BASELINE, help="the file of the old stack's results")
     parser.add_argument("--record", action="store_true", help="measure the old stack again")
     parser.add_argument("--list", action="store_true", help="print the cells and run nothing")
     parser.add_argument("--prove", action="store_true", help="show that each kind of harm is noticed")
@@ -105,7 +106,7 @@ def run(options: argparse.Namespace) -> int:
         print(*(cell.name for cell in cells), sep="\n")
         return 0
     prepare_labs()
-    campaign = Campaign(options.results.resolve(), options.record)
+    campaign = Campaign(options.results.resolve(), options.baseline.resolve(), options.record)
     if options.compare:
         comparison.measure(campaign, options.jobs, options.record)
         print(comparison.publish())

@@ -13,6 +13,15 @@ from .harm import Harm, compare
 from .plan import Cell
 
 VERDICTS: tuple[str, ...] = ("better", "same", "worse", "not compared")
+# The harm that docs/reference/limits.md explains, by cell. It still fails the drill.
+KNOWN_LIMITS: dict[str, set[str]] = {
+    "apache service/cannot-stop@holder": {"failed", "outage"},
+    "controllers host/disk-read-only@holder": {"cut"},
+    "kubeadm host/disk-read-only@holder": {"cut"},
+    "kubeadm network/cables-briefly@holder": {"cut"},
+    "nginx network/cables-briefly@holder": {"cut"},
+    "pair network/cables-briefly@holder": {"cut"},
+}
 
 
 class Results:
@@ -60,6 +69,9 @@ def table(rows: Sequence[tuple[Cell, Harm | None, list[Harm]]]) -> tuple[str, in
     for cell, old, runs in sorted(rows, key=lambda row: VERDICTS.index(compare(*row[1:])[0])):
         verdict, reasons = compare(old, runs)
         counts[verdict] += 1
+        if verdict == "worse" and set(reasons.split(", ")) <= KNOWN_LIMITS.get(cell.name, set()):
+            counts["known"] += 1
+            reasons += " (a known limit)"
         columns = [*cell.name.split(), str(old or ""), "; ".join(map(str, runs)), f"{verdict}: {reasons}".rstrip(": ")]
         lines.append(f"| {' | '.join(columns)} |")
     false_ok, false_warning, predicted, mispredicted = (
@@ -72,5 +84,8 @@ def table(rows: Sequence[tuple[Cell, Harm | None, list[Harm]]]) -> tuple[str, in
         f"{len(rows)} cells: {totals}; {mispredicted} of {predicted} predictions were wrong",
         f"The verdict was OK while clients failed in {false_ok}, and not OK on the healthy site in {false_warning}",
     ]
-    has_failed = counts["worse"] or false_ok or false_warning or mispredicted
+    has_mistakes = false_ok or false_warning or mispredicted
+    if 0 < counts["known"] == counts["worse"] and not has_mistakes and not counts["not compared"]:
+        lines.append(f"Known limits: {counts['known']}; nothing else failed")
+    has_failed = counts["worse"] or has_mistakes
     return "\n".join(lines), 1 if has_failed else 2 if counts["not compared"] else 0

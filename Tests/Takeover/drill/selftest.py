@@ -1,5 +1,6 @@
 """Tests the drill's decisions, which need no lab. `make test` runs it."""
 
+import re
 import tempfile
 import unittest
 from pathlib import Path
@@ -9,7 +10,7 @@ from endure.lab import Sample, SetupError
 from . import comparison, plan
 from .harm import Harm, compare, longest_outage, time_with_two_owners, time_with_two_writers
 from .prediction import has_continued, scenario
-from .results import Results, table
+from .results import KNOWN_LIMITS, Results, table
 from .sites import SITES
 from .standby import campaign as standby
 from .standby.outcome import Outcome
@@ -91,6 +92,26 @@ class VerdictTests(unittest.TestCase):
             for runs in ([harm], [harm, Harm()], [Harm(9), harm]):
                 self.assertEqual(compare(Harm(), runs), ("worse", kind))
                 self.assertEqual(table([(CELL, Harm(), runs)])[1], 1)
+
+    def test_a_known_limit_still_fails_and_hides_no_other_fault(self) -> None:
+        cell = plan.select(PAIR, ["network/cables-briefly@holder"])[0]
+        known = (cell, Harm(), [Harm(cut=1)] * 2)
+        text, code = table([known, (CELL, Harm(), [Harm()])])
+        self.assertEqual((text.splitlines()[-1], code), ("Known limits: 1; nothing else failed", 1))
+        for other in (
+            (cell, Harm(), [Harm(9, cut=1)] * 2),
+            (cell, Harm(), [Harm(cut=1), Harm(cut=1, lost=1)]),
+            (CELL, Harm(), [Harm(cut=1)] * 2),
+            (CELL, Harm(), [Harm(false_ok=True)]),
+            (CELL, None, [Harm()]),
+        ):
+            self.assertNotIn("nothing else", table([known, other])[0], other)
+
+    def test_the_manual_names_every_known_limit(self) -> None:
+        page = (Path(__file__).parents[3] / "docs/reference/limits.md").read_text()
+        patterns = re.findall(r"`(\w+/[\w@-]+)`", page.partition("## Where the old stack does better")[2])
+        named = {cell.name for site in SITES for cell in plan.select(site, patterns or ["none"])}
+        self.assertEqual(set(KNOWN_LIMITS) - named, set())
 
     def test_amounts_count_in_both_directions(self) -> None:
         some = Harm(failed=1, cut=1, lost=1, owners=1, writers=1, fenced=1)
