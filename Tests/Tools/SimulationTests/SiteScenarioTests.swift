@@ -44,6 +44,7 @@ struct SiteScenarioTests {
             (12_289_836_532, "unfenced-2 blocked-heartbeats reboot:active"),
             (12_289_837_719, "devices-2+last-node-serves standby:active crash:active"),
             (12_289_842_571, "no-devices-2+last-node-serves maintenance power-cut:1"),
+            (26_692_285_377, "devices-2 blocked-heartbeats mains-loss:idle"),
             (
                 97_000_000_167,
                 "unfenced-2 blocked-heartbeats edit shutdowns:0 shutdowns:0 switch:heartbeat+service+bmc power-cut:0"

@@ -48,6 +48,7 @@ extension ClusterSimulator {
         queue.insert(routed ? .command(command) : .fenceEnds(command, worked: false, lies: false), at: now + half + lag)
         controllersRestAt = max(controllersRestAt, now + delay)
         hosts[victim].isFencedUntil = max(hosts[victim].isFencedUntil, now + delay)
+        hosts[victim].fencer = index
     }
 
     private mutating func fenceDelay(of controller: SimulatedHost.Controller) -> TrueTime {

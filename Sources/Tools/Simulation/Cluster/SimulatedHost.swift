@@ -203,6 +203,10 @@ final class SimulatedHost {
     var watchdog = Watchdog()
     /// When the last power-off that was asked for is read as done: nobody switches the machine on before.
     var isFencedUntil: TrueTime = 0
+    /// The host that asked for that power-off.
+    var fencer: Int?
+    /// When a power-off ends whose sender has lost its own power to an outside event.
+    var orphanedFenceEnd: TrueTime = 0
     var runner = Runner()
     /// A controller said that the machine was off while this start of its agent ran: for it and earlier ones nothing
     /// holds that rests on the controller's word.

@@ -128,7 +128,7 @@ struct SiteEvents {
         func isServed() -> Bool {
             site.services.allSatisfy { site.serves($0, needsPrimary: false) }
         }
-        let before: [Int] = site.powered
+        let before: [Int] = possibleSurvivors
         try site.wait(site.cluster.options.hardware.bootTime + .seconds(2))
         try hold(for: Self.recoveryTime) { missing().isEmpty }
         if missing() == [.database], try SimulatedOperator(site: site).repeatDiscardedEndOfMaintenance() {
@@ -150,6 +150,9 @@ struct SiteEvents {
         if self.hadPrimary, site.powered == site.members, site.unjoined.isEmpty { site.database.noteRecovery() }
         if site.powered.count * 2 > site.members.count { site.lastRunning.subtract(site.powered) }
     }
+
+    /// A power-off cannot be recalled when its sender fails, so the cluster is not to blame if that leaves no node.
+    private var possibleSurvivors: [Int] { site.powered.filter { site.hosts[$0].orphanedFenceEnd <= site.now } }
 
     private func checkSurvivor(of powered: [Int]) throws(SimulationFailure) {
         if !powered.isEmpty, site.powered.isEmpty {
@@ -180,6 +183,10 @@ struct SiteEvents {
 
     private func powerOff(_ index: Int, withBMC: Bool) {
         site.noteChanges()
+        // Nodes that fence each other would both have gone off without this event.
+        if site.hosts[index].isPowered, site.hosts[index].isFencedUntil <= site.now {
+            for host in site.hosts where host.fencer == index { host.orphanedFenceEnd = host.isFencedUntil }
+        }
         site.cluster.powerOff(site.hosts[index].id)
         guard withBMC else { return }
         site.hosts[index].isHeldDown = true
@@ -234,7 +241,7 @@ struct SiteEvents {
     }
 
     private func restartSwitch(_ order: [SiteStep.Port]) throws(SimulationFailure) {
-        let before: [Int] = site.powered
+        let before: [Int] = possibleSurvivors
         for host in site.hosts {
             let never: TrueTime = ClusterSimulator.never
             host.port.outage = SwitchPorts.Outage(heartbeats: never, service: never, bmc: never)
