@@ -45,6 +45,9 @@ struct SiteScenarioTests {
             (12_289_837_719, "devices-2+last-node-serves standby:active crash:active"),
             (12_289_842_571, "no-devices-2+last-node-serves maintenance power-cut:1"),
             (26_692_285_377, "devices-2 blocked-heartbeats mains-loss:idle"),
+            (26_692_294_515, "devices-2+last-node-serves dead-ports:active mains-loss:active"),
+            (26_692_293_255, "unfenced-2 dead-ports:idle reboot:idle"),
+            (26_692_293_532, "unfenced-2 blocked-heartbeats reboot:active"),
             (
                 97_000_000_167,
                 "unfenced-2 blocked-heartbeats edit shutdowns:0 shutdowns:0 switch:heartbeat+service+bmc power-cut:0"

@@ -124,7 +124,9 @@ final class SimulatedSite {
         database.write(isOwed: !owners.acceptsSplitBrain(at: now), cluster)
         noteChanges()
         if setup.splits, !database.primaries.isEmpty, hearing != members {
-            changes.notePrimary(among: powered, without: members.filter { hosts[$0].agent == nil })
+            // A host that is still booting has power, but does not serve.
+            let stopped: [Int] = members.filter { hosts[$0].agent == nil }
+            changes.notePrimary(among: powered.filter { !stopped.contains($0) }, without: stopped)
         }
     }
 
