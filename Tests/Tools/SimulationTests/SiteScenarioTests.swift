@@ -46,6 +46,7 @@ struct SiteScenarioTests {
             (12_289_842_571, "no-devices-2+last-node-serves maintenance power-cut:1"),
             (26_692_285_377, "devices-2 blocked-heartbeats mains-loss:idle"),
             (26_692_294_515, "devices-2+last-node-serves dead-ports:active mains-loss:active"),
+            (26_692_284_233, "no-devices-3 shutdowns:1 shutdowns:0+2 power-cut:0+1 power-cut:0+2 replace:active"),
             (26_692_293_255, "unfenced-2 dead-ports:idle reboot:idle"),
             (26_692_293_532, "unfenced-2 blocked-heartbeats reboot:active"),
             (

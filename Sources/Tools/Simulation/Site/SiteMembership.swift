@@ -86,7 +86,9 @@ struct SiteMembership {
 
     /// `haven node replace`, for a node that is off.
     mutating func replace(_ index: Int) throws(SimulationFailure) {
-        guard let sponsor: Int = site.reachable.randomElement(using: &site.random), let new: Int = spare,
+        // A node without a log refers the operator to one that has it.
+        let sponsors: [Int] = site.reachable.filter { site.cluster.knowsItsPast(site.hosts[$0].id) }
+        guard let sponsor: Int = sponsors.randomElement(using: &site.random), let new: Int = spare,
             let name: NodeName = site.names[index]
         else { return }
         let addresses: [IPAddress] = SiteSetup.node(named: name, id: NodeID(0), host: index + 1).addresses
