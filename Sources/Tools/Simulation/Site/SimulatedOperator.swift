@@ -18,7 +18,7 @@ struct SimulatedOperator {
     /// Brings the services back; a procedure that ends without them is a violation.
     func recover(until isServed: () -> Bool) throws(SimulationFailure) {
         // Without a node that has its disk, the status says that there is no log to continue from.
-        guard site.reachable.contains(where: { site.cluster.knowsItsPast(site.hosts[$0].id) }) else { return }
+        guard !site.reachableWithLog.isEmpty else { return }
         var last: String = "the status names no way out"
         for _ in 0..<Self.mostRounds {
             // A node that has missed a join cannot name the new host.

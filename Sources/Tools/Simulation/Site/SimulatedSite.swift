@@ -63,6 +63,9 @@ final class SimulatedSite {
     /// The nodes on which an operator can run a command.
     var reachable: [Int] { powered.filter { hosts[$0].isRunning && hosts[$0].isOnNetwork(at: now) } }
 
+    /// Those of them that have a log to continue from.
+    var reachableWithLog: [Int] { reachable.filter { cluster.knowsItsPast(hosts[$0].id) } }
+
     /// The nodes that have power and a working heartbeat port.
     var hearing: [Int] { powered.filter { hosts[$0].port.heartbeatsFrom <= now } }
 

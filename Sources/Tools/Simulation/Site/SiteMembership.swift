@@ -87,8 +87,7 @@ struct SiteMembership {
     /// `haven node replace`, for a node that is off.
     mutating func replace(_ index: Int) throws(SimulationFailure) {
         // A node without a log refers the operator to one that has it.
-        let sponsors: [Int] = site.reachable.filter { site.cluster.knowsItsPast(site.hosts[$0].id) }
-        guard let sponsor: Int = sponsors.randomElement(using: &site.random), let new: Int = spare,
+        guard let sponsor: Int = site.reachableWithLog.randomElement(using: &site.random), let new: Int = spare,
             let name: NodeName = site.names[index]
         else { return }
         let addresses: [IPAddress] = SiteSetup.node(named: name, id: NodeID(0), host: index + 1).addresses
