@@ -112,8 +112,7 @@ private final class ConversationStage {
         (planned.listener.headSize, planned.listener.headFields) = (bounds.bytes, bounds.fields)
         planned.listener.forwardFor = one(of: [true, false])
         planned.listener.reuse = one(of: [.always, .always, .safe, .never])
-        planned.listener.timeouts.connect = 60_000
-        planned.listener.timeouts.httpRequest = 60_000
+        planned.listener.disableTimeouts()
         planned.listener.cookie = one(of: [nil, CookieMode.insert, .rewrite, .prefix]).map { mode in
             var cookie = CookiePersistence(name: "SRV")
             cookie.mode = mode
@@ -130,7 +129,7 @@ private final class ConversationStage {
         }
         var behind = PlannedListener(.test(relay, [], mode: .tcp))
         behind.listener.servers = [Server(name: "s", endpoint: listening.endpoint)]
-        behind.listener.timeouts.connect = 60_000
+        behind.listener.disableTimeouts()
         (behind.listener.tls, behind.tls) = (ListenerTLS(certificates: ["/a.pem"]), certificates)
         (server.endpoint, server.tls) = (relay, ServerTLS())
         server.tls?.serverName = "a.test"

@@ -92,7 +92,7 @@ private final class HTTP2Stage {
         func listener(_ name: String, _ endpoint: Endpoint, to server: Server) -> Listener {
             .test(endpoint, []) {
                 ($0.name, $0.servers, $0.reuse) = (name, [server], one(of: [.always, .always, .safe, .never]))
-                ($0.timeouts.connect, $0.timeouts.httpRequest) = (60_000, 60_000)
+                $0.disableTimeouts()
             }
         }
         let (server, isDirect) = (Server.http2("s", listening.endpoint), one(of: [true, false]))

@@ -199,4 +199,10 @@ extension Listener {
         change(&listener)
         return listener
     }
+
+    /// For tests that detect a lack of progress themselves: on a slow host, a peer may wait for minutes for its turn.
+    mutating func disableTimeouts() {
+        let day: Milliseconds = 86_400_000
+        (timeouts.connect, timeouts.httpRequest, timeouts.client, timeouts.server) = (day, day, day, day)
+    }
 }
