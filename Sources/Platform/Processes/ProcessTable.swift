@@ -84,7 +84,8 @@ public enum ProcessTable {
 
     /// The processes of some programs in this network namespace, by program and in the order of their ids.
     ///
-    /// Neutron runs its own HAProxy and keepalived in other namespaces.
+    /// Neutron runs its own HAProxy and keepalived in other namespaces. Calls such as `pacemakerd -$`, which resource
+    /// agents make, are left out.
     public static func running(_ programs: Set<String>) throws(SystemError) -> [String: [Int32]] {
         func namespace(of pid: Int32) -> UInt64? {
             var facts: stat = stat()
@@ -96,9 +97,9 @@ public enum ProcessTable {
                 decoding: try KernelFiles.read("/proc/\(pid)/comm", limit: 64).dropLast(),
                 as: UTF8.self
             )
-            if programs.contains(name), namespace(of: pid) == namespace(of: getpid()) {
-                result[name, default: []].append(pid)
-            }
+            guard programs.contains(name), try !OneShotCalls.includes(pid, of: name) else { continue }
+            // Checked last: a call that has just exited has no arguments, but no namespace either.
+            if namespace(of: pid) == namespace(of: getpid()) { result[name, default: []].append(pid) }
         }
         return result
     }
