@@ -149,7 +149,9 @@ struct ChangeTests {
         let proxy = try TestProxy(threads: 1)
         proxy.origins = [origin]
         func plan(_ binds: [Endpoint], limit: Int) -> [PlannedListener] {
-            [PlannedListener(.test(kept, [origin]) { ($0.binds, $0.maxConnections) = (binds, limit) })]
+            var listener = Listener.test(kept, [origin]) { ($0.binds, $0.maxConnections) = (binds, limit) }
+            listener.disableTimeouts()
+            return [PlannedListener(listener)]
         }
         try proxy.apply(plan([kept, gone], limit: 1))
         let first = try TestClient(kept)

@@ -28,7 +28,10 @@ struct KeepAliveTests {
     @Test(arguments: [ListenerMode.http, .tcp])
     func `Both sides are probed by default, and a new plan changes old and new connections`(mode: ListenerMode) throws {
         let origin = try Origin("s")
-        let rig = try SingleServerRig(origin.endpoint, mode: mode) { if mode == .http { $0.reuse = .never } }
+        let rig = try SingleServerRig(origin.endpoint, mode: mode) {
+            if mode == .http { $0.reuse = .never }
+            $0.disableTimeouts()
+        }
         var clients: [TestClient] = []
         func expect(client: [Int], server: [Int], at place: SourceLocation = #_sourceLocation) throws {
             // A source address of its own tells this client from those of other tests.

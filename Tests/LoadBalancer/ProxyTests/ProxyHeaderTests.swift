@@ -220,16 +220,19 @@ struct ProxyHeaderTests {
 
     @Test
     func `A check says that it is one`() throws {
-        let heard = FailureList()
-        let server = try ScriptedServer { peer in
-            heard.add(Hexadecimal.text(peer.hear()))
-            _ = peer.hear()
-        }
-        defer { withExtendedLifetime(server) {} }
         let proxy = try TestProxy(threads: 1)
         proxies.keep(proxy)
         let endpoint = try TestNet.freeEndpoint()
+        var servers: [ScriptedServer] = []
+        defer { withExtendedLifetime(servers) {} }
         func check(_ change: (inout Server) -> Void) throws -> [UInt8] {
+            // A server for each plan, because checks of the plan before may still wait in its queue.
+            let heard = FailureList()
+            let server = try ScriptedServer { peer in
+                heard.add(Hexadecimal.text(peer.hear()))
+                _ = peer.hear()
+            }
+            servers.append(server)
             var listener = Listener.test(endpoint, [], mode: .tcp)
             listener.servers = [Server(name: "s", endpoint: server.endpoint)]
             listener.servers[0].check = ServerCheck()
@@ -237,24 +240,24 @@ struct ProxyHeaderTests {
             // The server must accept even a check that sends nothing.
             listener.servers[0].check?.lingers = true
             change(&listener.servers[0])
-            let before = heard.all.count
             try proxy.apply([PlannedListener(listener)])
-            // The one under way may still be of the plan before.
-            #expect(try proxy.eventually { _ in heard.all.count >= before + 3 })
-            return Hexadecimal.bytes(heard.all.last ?? "")
+            #expect(try proxy.eventually { _ in heard.all.count >= 3 })
+            // A check that timed out has sent nothing.
+            return Hexadecimal.bytes(heard.all.first { !$0.isEmpty } ?? "")
         }
         #expect(try check { $0.sendProxy = .v2 } == Self.signature + [0x20, 0, 0, 0])
         let line = String(decoding: try check { $0.sendProxy = .v1 }, as: UTF8.self)
-        #expect(line.hasPrefix("PROXY TCP4 127.") && line.hasSuffix(" \(server.endpoint.port)\r\n"))
+        #expect(line.hasPrefix("PROXY TCP4 127.") && line.hasSuffix(" \(servers[1].endpoint.port)\r\n"))
         // Elsewhere, or without clients' headers, only if told to.
-        let port = server.endpoint.port
         let elsewhere = try check {
             $0.sendProxy = .v2
+            let port = $0.endpoint.port
             $0.check?.port = port
         }
         #expect(elsewhere == [])
         let told = try check {
             $0.check?.sendsProxy = true
+            let port = $0.endpoint.port
             $0.check?.port = port
         }
         #expect(told.starts(with: Array("PROXY ".utf8)))

@@ -20,7 +20,7 @@ struct RepairedResponseTests {
         let server = try ScriptedServer { peer in
             while !peer.hear().isEmpty { _ = OriginConnection(number: peer.number).send(raw: answer) }
         }
-        let rig = try SingleServerRig(server.endpoint)
+        let rig = try SingleServerRig(server.endpoint) { $0.disableTimeouts() }
         let client = try rig.connect()
         #expect(try client.get("/")["x-haven-reason"] == "bad-response")
         try rig.apply { $0.acceptsInvalidResponses = true }

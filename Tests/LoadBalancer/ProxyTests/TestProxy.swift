@@ -200,7 +200,7 @@ extension Listener {
         return listener
     }
 
-    /// For tests that detect a lack of progress themselves: on a slow host, a peer may wait for minutes for its turn.
+    /// For tests whose connections idle while they do other work, which can take minutes on a slow host.
     mutating func disableTimeouts() {
         let day: Milliseconds = 86_400_000
         (timeouts.connect, timeouts.httpRequest, timeouts.client, timeouts.server) = (day, day, day, day)
