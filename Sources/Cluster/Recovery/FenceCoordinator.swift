@@ -160,7 +160,10 @@ struct FenceCoordinator: Sendable {
                 attempt.isRunning = true
                 attempt.canBeCalledOff = false
                 var plan: FencingPlan = round.state.fencingPlan(for: node, at: record.orderedAt)
-                if record.isForLoss, round.state.supportsGrace { plan = plan.withoutDelay }
+                // The grace has covered a lost node's delay. A node that is heard is in no fence race, and its
+                // resources are down from the order on.
+                let skipsDelay: Bool = record.isForLoss || record.request == nil && target.view.present != nil
+                if skipsDelay, round.state.supportsGrace { plan = plan.withoutDelay }
                 round.effects.append(.fence(node: node, incarnation: incarnation, plan))
                 return nil
             }

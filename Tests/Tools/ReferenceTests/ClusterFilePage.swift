@@ -273,7 +273,7 @@ enum ClusterFilePage {
                 "pcmk_host_check": "How the device is asked for its nodes: `dynamic-list`, `status` or `none`.",
                 "pcmk_delay_base": """
                 The delay before fencing that begins with this device, up to 5m. A node that returns meanwhile is
-                spared. Fencing that an operator requests is not delayed.
+                spared. It applies only to lost nodes.
                 """,
                 "pcmk_delay_max": "The upper bound of a random delay, up to 5m.",
                 "pcmk_reboot_action": "`off` leaves a fenced node off; with `reboot`, `stonith-action` decides.",

@@ -77,6 +77,26 @@ struct GraceTests {
         #expect(site.cluster.fences == 0 && !site.stopped.contains("solo"))
     }
 
+    @Test(arguments: [2, 3], [false, true])
+    func `A device's delay does not hold up the fence for a failed stop`(nodes: Int, onLeader: Bool) throws {
+        func takeover(delay: Milliseconds?) throws -> Double {
+            var site = try Site(nodes: nodes, onLeader: onLeader) { options in
+                for index in 0..<nodes { options.configuration.fenceDevices[index].delay = delay }
+            }
+            let holder = site.holder
+            _ = site.cluster.inject(
+                Fault(.failsToStop, at: 0, node: holder, other: holder, length: 60_000, amount: 1000)
+            )
+            site.cluster.configure { $0.resources[3].enabled = false }
+            let start = site.cluster.now
+            try site.cluster.run(for: .seconds(40)) { $0.state.fences[holder]?.outcome == .verified }
+            #expect(site.cluster.fences == 1)
+            return Double(site.cluster.now - start) / 1e9
+        }
+        let (plain, delayed) = (try takeover(delay: nil), try takeover(delay: 15_000))
+        #expect(delayed < plain + 1 && plain < 15)
+    }
+
     @Test(arguments: [2, 3, 4, 5], [false, true])
     func `An outage of the whole heartbeat network stops nothing`(nodes: Int, onLeader: Bool) throws {
         var site = try Site(nodes: nodes, onLeader: onLeader)

@@ -34,7 +34,7 @@ extension ClusterSimulator {
         let wait: TrueTime? = timeToReach(hosts[victim])
         let lag: TrueTime =
             (hosts[victim].isPowered ? max(0, options.hardware.powerOffTime.nanoseconds - half) : 0)
-            + (wait ?? Self.bmcTimeout)
+            + (wait ?? Self.bmcTimeout) + Duration.milliseconds(plan.delayRange.lowerBound).nanoseconds
         let delay: TrueTime = half * 2 + lag
         let command = PowerCommand(
             asker: index,
