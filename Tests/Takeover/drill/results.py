@@ -17,6 +17,7 @@ VERDICTS: tuple[str, ...] = ("better", "same", "worse", "not compared")
 KNOWN_LIMITS: dict[str, set[str]] = {
     "apache service/cannot-stop@holder": {"failed", "outage"},
     "controllers host/disk-read-only@holder": {"cut"},
+    "controllers routine/edit-haproxy-degraded@holder": {"cut"},
     "kubeadm host/disk-read-only@holder": {"cut"},
     "kubeadm network/cables-briefly@holder": {"cut"},
     "nginx network/cables-briefly@holder": {"cut"},

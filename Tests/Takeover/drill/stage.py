@@ -70,13 +70,16 @@ class Stage:
         script = f"until {runs}; do sleep 0.01; done; while {runs}; do sleep 0.01; done"
         must(self.lab.on(HOLDER, script, COMMAND_TIMEOUT))
 
-    def _await_site(self) -> None:
-        def has_addresses() -> bool:
-            return all(
-                self.lab.on(host, f"ip -o address show to {ip}").stdout for ip, host in self.site.holders.items()
-            )
+    def has_addresses_in_place(self) -> bool:
+        """Whether each virtual IP is on its holder, and on no other host."""
+        return all(
+            bool(self.lab.on(host, f"ip -o address show to {ip}").stdout) == (host == holder)
+            for ip, holder in self.site.holders.items()
+            for host in self.lab.hosts
+        )
 
-        wait_for("the virtual IPs on their hosts", has_addresses)
+    def _await_site(self) -> None:
+        wait_for("the virtual IPs on their hosts", self.has_addresses_in_place)
         wait_for("all nodes to join", self.stack.is_complete)
         if self.site.has_postgresql:
             score = re.compile(r'master-paf(=|" value=")1000')

@@ -50,6 +50,9 @@ class Observation:
         lab = self._lab
         with self._clients(), ThreadPoolExecutor(1) as pool:
             wait_for("a steady service", lambda: self._is_steady(WARM_UP))
+            # keepalived may move the address again after a boot, if the holder's first check has failed.
+            if not self._stage.has_addresses_in_place():
+                raise SetupError("a virtual IP had left its holder before the event")
             for name in TRACES:
                 lab.trace(name)
             begin = self._begin = time.time()
