@@ -12,7 +12,7 @@ enum OneShotCalls {
     /// Whether a process is such a call; false during an exec, when it has no arguments yet.
     static func includes(_ pid: Int32, of program: String) throws(SystemError) -> Bool {
         guard let known: Set<Substring> = options[program] else { return false }
-        return try KernelFiles.read("/proc/\(pid)/cmdline", limit: longestCommandLine).split(separator: 0).dropFirst()
-            .contains { known.contains(String(decoding: $0, as: UTF8.self).prefix { $0 != "=" }) }
+        let commandLine: [UInt8] = try KernelFiles.read("/proc/\(pid)/cmdline", limit: longestCommandLine)
+        return ProgramArguments(commandLine: commandLine).words.contains { known.contains($0.prefix { $0 != "=" }) }
     }
 }

@@ -6,6 +6,11 @@ public struct ProgramArguments {
     /// Takes the arguments.
     public init(words: [String]) { self.words = words }
 
+    /// Parses the content of `/proc/PID/cmdline`.
+    public init(commandLine: [UInt8]) {
+        words = commandLine.split(separator: 0).dropFirst().map { String(decoding: $0, as: UTF8.self) }
+    }
+
     /// The arguments that follow each occurrence of an option, and those after `--`: HAProxy's syntax.
     public func values(after option: String, includingRest: Bool = false) -> [String] {
         let options: ArraySlice<String> = words.prefix { $0 != "--" }

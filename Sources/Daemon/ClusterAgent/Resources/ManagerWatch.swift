@@ -120,8 +120,8 @@ final class ManagerWatch {
         func resolve(_ path: String, in directory: String) -> String {
             path.hasPrefix("/") ? "/proc/\(pid)/root\(path)" : "\(directory)/\(path)"
         }
-        let words: [String] = text("/proc/\(pid)/cmdline")?.split(separator: "\0").dropFirst().map(String.init) ?? []
-        let arguments: ProgramArguments = ProgramArguments(words: words)
+        let commandLine: [UInt8] = readRegularFile("/proc/\(pid)/cmdline", limit: longestFile) ?? []
+        let arguments: ProgramArguments = ProgramArguments(commandLine: commandLine)
         let given: String = arguments.value(short: "-f", long: "--use-file") ?? "/etc/keepalived/keepalived.conf"
         let path: String = resolve(given, in: "/proc/\(pid)/cwd")
         let host: Substring? = text("/proc/sys/kernel/hostname")?.prefix { $0 != "." && !$0.isNewline }

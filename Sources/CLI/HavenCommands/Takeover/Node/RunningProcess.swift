@@ -30,7 +30,7 @@ struct RunningProcess {
             .filter { open.contains($0.link) }
     }
 
-    var arguments: ProgramArguments { ProgramArguments(words: Array(strings("cmdline", separator: "\0").dropFirst())) }
+    var arguments: ProgramArguments { ProgramArguments(commandLine: content("cmdline")) }
 
     var environment: [String: String] {
         let pairs: [(String, String)] = strings("environ", separator: "\0").map { entry in
@@ -55,8 +55,11 @@ struct RunningProcess {
         try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/\(id)/\(name)")
     }
 
+    private func content(_ name: String) -> [UInt8] {
+        readFile("/proc/\(id)/\(name)", limit: TakeoverLimits.outputBytes) ?? []
+    }
+
     private func strings(_ name: String, separator: Unicode.Scalar) -> [String] {
-        (readFile("/proc/\(id)/\(name)", limit: TakeoverLimits.outputBytes) ?? [])
-            .split(separator: UInt8(ascii: separator)).map { String(decoding: $0, as: UTF8.self) }
+        content(name).split(separator: UInt8(ascii: separator)).map { String(decoding: $0, as: UTF8.self) }
     }
 }
