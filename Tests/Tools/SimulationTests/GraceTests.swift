@@ -77,17 +77,25 @@ struct GraceTests {
         #expect(site.cluster.fences == 0 && !site.stopped.contains("solo"))
     }
 
-    @Test(arguments: [2, 3], [false, true])
-    func `A device's delay does not hold up the fence for a failed stop`(nodes: Int, onLeader: Bool) throws {
+    @Test(arguments: [(2, false), (2, true), (3, false), (3, true)], ["stop", "monitor"])
+    func `A device's delay does not hold up the fence for a failed resource`(
+        cluster: (nodes: Int, onLeader: Bool),
+        failure: String
+    ) throws {
         func takeover(delay: Milliseconds?) throws -> Double {
-            var site = try Site(nodes: nodes, onLeader: onLeader) { options in
-                for index in 0..<nodes { options.configuration.fenceDevices[index].delay = delay }
+            var site = try Site(nodes: cluster.nodes, onLeader: cluster.onLeader) { options in
+                for index in 0..<cluster.nodes { options.configuration.fenceDevices[index].delay = delay }
+                if failure == "monitor" { options.configuration.resources[3].operations.onFail = .fence }
             }
             let holder = site.holder
-            _ = site.cluster.inject(
-                Fault(.failsToStop, at: 0, node: holder, other: holder, length: 60_000, amount: 1000)
-            )
-            site.cluster.configure { $0.resources[3].enabled = false }
+            if failure == "monitor" {
+                site.cluster.killProcess("solo")
+            } else {
+                _ = site.cluster.inject(
+                    Fault(.failsToStop, at: 0, node: holder, other: holder, length: 60_000, amount: 1000)
+                )
+                site.cluster.configure { $0.resources[3].enabled = false }
+            }
             let start = site.cluster.now
             try site.cluster.run(for: .seconds(40)) { $0.state.fences[holder]?.outcome == .verified }
             #expect(site.cluster.fences == 1)
