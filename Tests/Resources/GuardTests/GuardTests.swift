@@ -166,7 +166,7 @@ struct GuardTests {
 
     @Test(arguments: [
         nil, "flush ruleset", "flush chain inet haven leaving", "flush set arp haven virtual",
-        "add table inet haven { flags dormant ; }",
+        "flush table inet haven", "add table inet haven { flags dormant ; }",
     ])
     func `A retained address stays only while the kernel silences it`(damage: String?) async throws {
         try await Node.run { node in

@@ -8,6 +8,8 @@ enum FilterQuery {
     case table(FilterBatch.Family)
     /// The rules of that table.
     case rules(FilterBatch.Family)
+    /// A chain of that table.
+    case chain(FilterBatch.Family, name: String)
     /// Another program's table of the family `inet`.
     case foreignTable(String)
     /// The elements of a set that have not expired.
@@ -16,18 +18,19 @@ enum FilterQuery {
     /// Whether the reply has several messages and ends with NLMSG_DONE.
     var isDump: Bool {
         switch self {
-        case .generation, .table, .foreignTable: false
+        case .generation, .table, .chain, .foreignTable: false
         case .rules, .elements: true
         }
     }
 
     func encoded(sequence: UInt32) -> [UInt8] {
-        // NFT_MSG_GETGEN, NFT_MSG_GETTABLE, NFT_MSG_GETRULE, NFT_MSG_GETSETELEM.
+        // NFT_MSG_GETGEN, NFT_MSG_GETTABLE, NFT_MSG_GETCHAIN, NFT_MSG_GETRULE, NFT_MSG_GETSETELEM.
         let (verb, family): (UInt16, FilterBatch.Family?) =
             switch self {
             case .generation: (16, nil)
             case .table(let family): (1, family)
             case .foreignTable: (1, .inet)
+            case .chain(let family, _): (4, family)
             case .rules(let family): (7, family)
             case .elements(let set): (13, set.table)
             }
@@ -35,6 +38,7 @@ enum FilterQuery {
         let table: String = if case .foreignTable(let name) = self { name } else { LeaseTables.name }
         if family != nil { attributes.text(1, table) }
         if case .elements(let set) = self { attributes.text(2, set.name) }
+        if case .chain(_, let name) = self { attributes.text(3, name) }
         return FilterBatch.message(
             FilterBatch.subsystem << 8 | verb,
             flags: isDump ? UInt16(NLM_F_DUMP) : 0,
