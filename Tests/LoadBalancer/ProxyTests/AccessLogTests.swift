@@ -23,7 +23,6 @@ final class AccessLogTests {
 
     private func apply(_ words: String..., mode: ListenerMode = .http) throws {
         var listener = Listener.test(endpoint, [origin], mode: mode) { $0.name = "web" }
-        listener.timeouts.connect = 30_000
         for word in words {
             try Listener.options.apply(try #require(Setting(word)), to: &listener, bare: .milliseconds)
         }

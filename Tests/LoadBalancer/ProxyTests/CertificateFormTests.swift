@@ -153,7 +153,7 @@ struct CertificateFormTests {
             var settings = ServerTLS()
             settings.verifiesCAOnly = true
             change(&settings)
-            var planned = PlannedListener(.test(front, []) { ($0.retries, $0.timeouts.connect) = (0, 20_000) })
+            var planned = PlannedListener(.test(front, []) { $0.retries = 0 })
             planned.listener.servers = [Server(name: "back", endpoint: endpoint)]
             planned.listener.servers[0].tls = settings
             planned.serverTLS = ["back": PlannedServerTLS(authority: try ca ?? authority.own)]

@@ -53,7 +53,6 @@ struct ChaosTests {
             (check.inter, check.fall, check.rise) = (200, 1, 100)
             let listener = Listener.test(endpoint, [origin]) {
                 $0.servers[0].check = checks ? check : nil
-                $0.timeouts.httpRequest = 60_000
             }
             return PlannedListener(listener)
         }
@@ -174,7 +173,6 @@ private struct Storm {
         (relay, http2Target) = ((try TestProxy(threads: 1), try TestNet.freeEndpoint()), try TestNet.freeEndpoint())
         badHTTP2Servers = try (0..<2 as Range<UInt64>).map { try BadHTTP2Server.start(seed: seed + $0) }
         var behind = Listener.test(relay.endpoint, origins)
-        (behind.timeouts.connect, behind.timeouts.httpRequest) = (30_000, 60_000)
         behind.bindHTTP2(relay.endpoint)
         try relay.proxy.apply([PlannedListener(behind)])
         targets = try (0..<2).map { _ in try TestNet.freeEndpoint() }
@@ -220,9 +218,6 @@ private struct Storm {
         func listener(_ name: String, _ endpoint: Endpoint, _ mode: ListenerMode = .http) -> Listener {
             .test(endpoint, order, mode: mode) { listener in
                 listener.name = name
-                // Good clients and servers may be late: under a sanitizer, and on a machine that others use, they are.
-                listener.timeouts.connect = 30_000
-                listener.timeouts.httpRequest = 60_000
                 for index in listener.servers.indices {
                     if listener.servers[index].name == out { listener.servers[index].state = .maint }
                     if listener.servers[index].name == "s2" { listener.servers[index].weight = weight }

@@ -15,7 +15,7 @@ struct DeliveryTests {
     ) throws -> (status: Int, requestsAtOther: Int) {
         let (proxy, origins, endpoint) = try TestProxy.withOrigins("s1", "s2", threads: 1)
         let listener = Listener.test(endpoint, origins) {
-            ($0.balance, $0.timeouts.connect, $0.timeouts.server) = (.first, 30_000, 3500)
+            ($0.balance, $0.timeouts.server) = (.first, 3500)
             change(&$0)
         }
         try proxy.apply([PlannedListener(listener)])

@@ -19,8 +19,8 @@ struct EndingTests {
         let proxy = try TestProxy(threads: threads)
         proxy.origins = origins
         try proxy.apply([
-            PlannedListener(.test(raw, origins, mode: .tcp) { $0.timeouts.connect = 5000 }),
-            PlannedListener(.test(web, origins) { $0.timeouts.connect = 5000 }),
+            PlannedListener(.test(raw, origins, mode: .tcp)),
+            PlannedListener(.test(web, origins)),
         ])
         return Rig(proxy: proxy, raw: raw, web: web)
     }

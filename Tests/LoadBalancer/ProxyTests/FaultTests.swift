@@ -126,7 +126,6 @@ struct FaultTests {
     @Test
     func `The wait for a next request has a time of its own`() throws {
         let (proxy, endpoint) = try start([Origin("s1")]) {
-            $0.timeouts.httpRequest = 60_000
             $0.timeouts.httpKeepAlive = 50
         }
         let used = try TestClient(endpoint)

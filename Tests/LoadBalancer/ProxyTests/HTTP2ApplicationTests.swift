@@ -49,7 +49,6 @@ struct HTTP2ApplicationTests {
         planned.listener.tls = ListenerTLS(certificates: [certificate.path])
         planned.listener.tls?.protocols = ["h2", "http/1.1"]
         planned.tls = PlannedTLS(certificates: [certificate])
-        (planned.listener.timeouts.connect, planned.listener.timeouts.httpRequest) = (120_000, 120_000)
         (planned.listener.timeouts.client, planned.listener.timeouts.server) = (600_000, 600_000)
     }
 

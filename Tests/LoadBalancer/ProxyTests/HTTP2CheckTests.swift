@@ -33,7 +33,7 @@ struct HTTP2CheckTests {
         change(&server)
         var listener = Listener.test(try TestNet.freeEndpoint(), [])
         (listener.httpCheck, listener.servers) = (check, [server])
-        (listener.timeouts.connect, listener.timeouts.check) = (30_000, 30_000)
+        listener.timeouts.check = 30_000
         let proxy = try TestProxy(threads: 1)
         try proxy.apply([PlannedListener(listener)])
         try #require(try proxy.eventually { $0.listeners[0].servers[0].lastCheck != nil })

@@ -248,7 +248,6 @@ final class HTTP2Rig {
         var listener = Listener.test(endpoint, [origin])
         listener.binds = [endpoint, http1]
         listener.bindHTTP2(endpoint)
-        (listener.timeouts.connect, listener.timeouts.httpRequest) = (30_000, 60_000)
         if serverSpeaksHTTP2 { listener.servers = [.http2("s1", server.endpoint)] }
         planned = PlannedListener(listener)
         try apply { change(&$0.listener) }

@@ -29,7 +29,6 @@ struct HTTP2ProgramTests {
         -> PlannedListener
     {
         var planned = PlannedListener(.test(endpoint, []))
-        (planned.listener.timeouts.connect, planned.listener.timeouts.httpRequest) = (30_000, 60_000)
         planned.listener.tls = ListenerTLS(certificates: [certificate.path])
         planned.listener.tls?.protocols = alpn
         planned.tls = PlannedTLS(certificates: [certificate])

@@ -64,7 +64,6 @@ struct HeldBytesTests {
         let (proxy, endpoint) = (try TestProxy(programWith: 1024, threads: 1), try TestNet.freeEndpoint())
         let listener = Listener.test(endpoint, []) {
             $0.servers = [Server(name: "s", endpoint: hole.endpoint)]
-            $0.timeouts.connect = 60_000
         }
         try proxy.apply([PlannedListener(listener)])
         let client = try TestClient(endpoint)
@@ -90,7 +89,6 @@ struct HeldBytesTests {
         let (proxy, endpoint) = (try TestProxy(threads: 1), try TestNet.freeEndpoint())
         let listener = Listener.test(endpoint, [], mode: mode) {
             $0.servers = names.map { Server(name: $0, endpoint: hole.endpoint) }
-            $0.timeouts.connect = 60_000
         }
         try proxy.apply([PlannedListener(listener)])
         let client = try TestClient(endpoint)

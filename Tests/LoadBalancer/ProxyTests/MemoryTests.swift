@@ -35,7 +35,6 @@ struct MemoryTests {
         let stuck = Listener.test(busy, []) {
             $0.name = "stuck"
             $0.servers = [Server(name: "hole", endpoint: hole.endpoint)]
-            $0.timeouts.connect = 60_000
         }
         try proxy.apply([PlannedListener(stuck), PlannedListener(.test(good, [origin]))])
         let before = try proxy.status().residentBytes

@@ -15,7 +15,6 @@ struct RateLimitTests {
         init(mode: ListenerMode = .http, size: Int = 100, _ change: (inout ListenerRules) -> Void) throws {
             (proxy, _, endpoint) = try TestProxy.withOrigins("a", threads: 2)
             listener = .test(endpoint, proxy.origins, mode: mode) { $0.name = "web" }
-            listener.timeouts.connect = 10_000
             var rules = ListenerRules()
             let columns: [CounterTableSettings.Column] = [
                 .init(.errorRate, period: 3_600_000), .init(.currentConnections),

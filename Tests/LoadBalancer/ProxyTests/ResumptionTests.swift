@@ -13,7 +13,6 @@ struct ResumptionTests {
 
     private func plan(_ front: Endpoint, _ back: Endpoint, verifies host: String? = nil) throws -> PlannedListener {
         var planned = PlannedListener(.test(front, []) { $0.reuse = .never })
-        planned.listener.timeouts.connect = 10_000
         var server = Server(name: "s", endpoint: back)
         server.tls = ServerTLS()
         server.tls?.serverName = "back.test"

@@ -34,7 +34,6 @@ struct ServerTLSTests {
         var listener = Listener.test(front, [], mode: mode)
         listener.retries = 1
         listener.redispatch = false
-        listener.timeouts.connect = 10_000
         var server = Server(name: "back", endpoint: behind)
         server.tls = settings
         listener.servers = [server]
@@ -62,7 +61,7 @@ struct ServerTLSTests {
         var back = PlannedListener(.test(behind, proxy.origins) { $0.name = "back" })
         back.listener.tls = ListenerTLS(certificates: ["/back.pem"])
         back.tls = PlannedTLS(certificates: [try authority.certificate("back.test")])
-        var front = PlannedListener(.test(endpoint, []) { $0.timeouts.connect = 5000 })
+        var front = PlannedListener(.test(endpoint, []))
         front.listener.reuse = .never
         front.serverTLS = [:]
         for number in 1...250 {
@@ -265,7 +264,7 @@ struct ServerTLSTests {
         back.listener[.httpResponse] = ["set-header X-Name %[ssl_fc_sni]", "set-header X-Port %[src_port]"]
         back.tls = PlannedTLS(certificates: [try authority.certificate("a.test", "b.test")])
         var planned = PlannedListener(
-            .test(front, []) { ($0.retries, $0.timeouts.connect, $0.rules) = (0, 10_000, .init()) }
+            .test(front, []) { ($0.retries, $0.rules) = (0, .init()) }
         )
         planned.listener.rules?.serverSNI = "req.hdr(x-name),host_only"
         planned.listener.servers = [Server(name: "back", endpoint: behind)]

@@ -42,7 +42,6 @@ func `A connection under way is given up when its server is gone or reached in a
     var listener = Listener.test(endpoint, []) {
         $0.servers = [Server(name: "s", endpoint: hole.endpoint)]
         $0.redispatch = false
-        $0.timeouts.connect = 60_000
     }
     try proxy.apply([PlannedListener(listener)])
     let client = try TestClient(endpoint)

@@ -24,7 +24,6 @@ struct SilentServerTests {
             var silent = Server(name: "hole", endpoint: hole.endpoint)
             silent.cookie = "hole"
             $0.servers.insert(silent, at: 0)
-            $0.timeouts.connect = 60_000
             change(&$0)
         }
         let planned = PlannedListener(listener)
@@ -106,7 +105,6 @@ struct SilentServerTests {
                 $0.redispatch = false
                 // Pauses of a second, so many that only the loss can end them in time.
                 $0.retries = 100
-                $0.timeouts.connect = 60_000
             }
         )
         try proxy.apply([planned])

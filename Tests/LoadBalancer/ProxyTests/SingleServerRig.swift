@@ -27,12 +27,10 @@ final class SingleServerRig {
         terminator = tls ? try TestProxy(threads: 1) : nil
         upstream = tls ? try TestNet.freeEndpoint() : server
         planned = PlannedListener(.test(endpoint, [], mode: mode) { $0.name = "web" })
-        planned.listener.timeouts.connect = 10_000
         planned.listener.servers = [Server(name: "s", endpoint: upstream)]
         if let authority {
             var back = try authority.securing(.test(upstream, [], mode: .tcp))
             back.listener.servers = [Server(name: "s", endpoint: server)]
-            back.listener.timeouts.connect = 10_000
             try terminator?.apply([back])
             (planned.listener.tls, planned.tls) = (back.listener.tls, back.tls)
             planned.listener.servers[0].tls = ServerTLS()

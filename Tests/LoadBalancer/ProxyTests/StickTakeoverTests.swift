@@ -55,7 +55,6 @@ struct StickTakeoverTests {
         let planned = planned(.tcp) {
             $0.servers.insert(Server(name: "hole", endpoint: hole.endpoint), at: 0)
             $0.balance = .first
-            $0.timeouts.connect = 60_000
         }
         let (old, new) = (try TestProxy(), try TestProxy())
         try old.apply([planned])

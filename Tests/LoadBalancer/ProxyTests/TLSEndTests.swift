@@ -57,7 +57,7 @@ struct TLSEndTests {
         let peer = try PeerProgram("/usr/bin/python3", ["-c", script, "@@/own.pem"], file: "own.pem", both)
         defer { withExtendedLifetime(peer) {} }
         #expect(peer.listens(on: behind))
-        var planned = PlannedListener(.test(endpoint, []) { $0.timeouts.connect = 10_000 })
+        var planned = PlannedListener(.test(endpoint, []))
         planned.listener.servers = [Server(name: "s", endpoint: behind)]
         planned.listener.servers[0].tls = ServerTLS()
         planned.listener.servers[0].tls?.serverName = "back.test"

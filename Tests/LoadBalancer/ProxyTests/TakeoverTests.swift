@@ -52,9 +52,6 @@ struct TakeoverTests {
     func `What is under way goes on to its end in the old process`() throws {
         let old = try TestProxy(programWith: 1024)
         let program = try #require(old.program)
-        var planned = planned
-        // The time between two requests is no subject, however slowly this machine reads.
-        planned.listener.timeouts.httpRequest = 60_000
         try old.apply([planned])
         let (download, kept) = (try TestClient(endpoint), try TestClient(endpoint))
         #expect(try kept.get("/")["connection"] != "close")

@@ -195,7 +195,8 @@ extension Listener {
             server.cookie = origin.name
             return server
         }
-        listener.timeouts.connect = 300
+        // A busy host must not reach these; a test of a timeout sets its own.
+        (listener.timeouts.connect, listener.timeouts.httpRequest) = (120_000, 120_000)
         change(&listener)
         return listener
     }
