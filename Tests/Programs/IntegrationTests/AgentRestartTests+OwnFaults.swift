@@ -30,7 +30,11 @@ extension IntegrationTests.AgentRestartTests {
         func run(_ script: String) throws -> String { try cluster.shell("ctl1", script) }
 
         func waitForService(on host: String) throws {
-            try cluster.wait("\(host) serves") {
+            func state() -> String {
+                let resource = cluster.status(host)?.resource("VirtualIP").map { "\($0.state): \($0.reason)" }
+                return "the address is on \((try? cluster.owners(of: address)) ?? []) and \(resource ?? "unknown")"
+            }
+            try cluster.wait("\(host) serves; \(state())") {
                 try cluster.owners(of: address) == [host] && cluster.fetch("http://\(address)/", ["--fail"]) != nil
             }
         }

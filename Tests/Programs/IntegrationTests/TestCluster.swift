@@ -54,10 +54,8 @@ struct TestCluster: Sendable {
     func haven(_ host: String, _ words: String...) throws -> String {
         let result = try run(host, ["haven"] + words)
         let isDone = result.isSuccess
-        try #require(
-            isDone,
-            "\(host): haven \(words.joined(separator: " ")): \(result.exit) \(result.errors.text)\(logs())"
-        )
+        let output = result.errors.text + result.output.text
+        try #require(isDone, "\(host): haven \(words.joined(separator: " ")): \(result.exit) \(output)\(logs())")
         return result.output.text
     }
 

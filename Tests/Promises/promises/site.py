@@ -20,6 +20,8 @@ SETTLE_SECONDS: int = 60
 STUCK_SECONDS: int = 10
 # Part of the message of a wait that times out.
 UNSETTLED: str = "has not settled"
+AGENT_UNREACHABLE: int = 3
+LAST_AGENT_TROUBLE: str = "grep -E 'stalled|Fatal| (error|critical) ' /var/log/haven/havend.log | tail -n 3 | cut -c -160"
 QUERIES: tuple[str, ...] = (
     "status",
     "resource config",
@@ -67,7 +69,10 @@ class Site(Lab):
 
     def run(self, step: Step) -> Outcome:
         result: Result = self.shell(step.command, step.host)
-        return Outcome(result.returncode, self.look(), (result.stdout + result.stderr).strip())
+        message: str = result.stdout + result.stderr
+        if result.returncode == AGENT_UNREACHABLE:
+            message += self.shell(LAST_AGENT_TROUBLE, step.host).stdout
+        return Outcome(result.returncode, self.look(), message.strip())
 
     def end_maintenance(self) -> None:
         """Ends what a backup does not hold, or what would keep the cluster from following one."""
