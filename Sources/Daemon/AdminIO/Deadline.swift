@@ -8,9 +8,13 @@ func within<Value: Sendable>(
     try await withThrowingTaskGroup(of: Value?.self) { group in
         group.addTask { try await body() }
         group.addTask {
-            // A cancelled sleep keeps its memory until it would have ended.
-            let end: ContinuousClock.Instant = .now + limit
-            while ContinuousClock.now < end { try await Task.sleep(until: min(end, .now + .seconds(1))) }
+            // Short sleeps: a cancelled one keeps its memory until it would have ended, and a stall of this process
+            // uses up only one.
+            var left: Duration = limit
+            while left > .zero {
+                try await Task.sleep(for: min(left, .seconds(1)))
+                left -= .seconds(1)
+            }
             return nil
         }
         defer { group.cancelAll() }

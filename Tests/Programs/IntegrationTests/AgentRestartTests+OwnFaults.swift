@@ -59,6 +59,31 @@ extension IntegrationTests.AgentRestartTests {
     }
 
     @Test
+    func `A stall of the agent does not use up the time for sending a request`() throws {
+        let site = try Site()
+        // The interim response shows that the agent has begun to read. The stall is longer than the time limit.
+        let client = """
+            import socket, subprocess, time
+            agent = socket.socket(socket.AF_UNIX)
+            agent.connect("/run/haven/agent.sock")
+            agent.sendall(b"POST /v1/request HTTP/1.1\\r\\nHost: a\\r\\nExpect: 100-continue\\r\\n")
+            agent.sendall(b"Content-Length: 2\\r\\n\\r\\n")
+            print(agent.recv(4096).split()[1].decode())
+            subprocess.run(["pkill", "-STOP", "-f", "havend --state"])
+            time.sleep(11)
+            subprocess.run(["pkill", "-CONT", "-f", "havend --state"])
+            with socket.socket(socket.AF_UNIX) as other:
+                other.connect("/run/haven/agent.sock")
+                other.sendall(b"GET / HTTP/1.1\\r\\nHost: a\\r\\n\\r\\n")
+                other.recv(4096)
+            agent.sendall(b"{}")
+            print(agent.recv(4096).split()[1].decode())
+            """
+        #expect(try site.cluster.shell("ctl2", "python3 -", input: client) == "100\n400\n")
+        try site.cluster.waitUntil("ctl2 is back", on: "ctl2") { $0.online.count == 3 }
+    }
+
+    @Test
     func `Addresses move while the thread for other resources is blocked`() throws {
         let site = try Site()
         // Opening a FIFO without a reader blocks like a hung mount.
