@@ -30,7 +30,7 @@ struct SilencedAddressesTests {
                     #expect(throws: Never.self) { try replaceTables() }
                     // One replacement per read: the reader gives up on a ruleset that never stands still.
                     let target = progress.reads.load(ordering: .relaxed) + 2
-                    while progress.reads.load(ordering: .relaxed) < target { sched_yield() }
+                    #expect(eventually { progress.reads.load(ordering: .relaxed) >= target })
                 }
             }.start()
             var silenced = try SilencedAddresses()
