@@ -26,10 +26,11 @@ struct SafeModeTests {
             try run(for: .seconds(20)) { $0.leader != nil }
             let lifetime = Int.random(in: 0...400, using: &site.cluster.random)
             try run(for: .milliseconds(lifetime)) { _ in false }
-            guard let leader = site.cluster.leader, let index = site.cluster.index(of: leader) else { continue }
-            site.cluster.killAgent(leader)
-            let downtime = Int64.random(in: 100...2000, using: &site.cluster.random) * 1_000_000
-            site.cluster.queue.insert(.start(index), at: site.cluster.now + downtime)
+            guard let leader = site.cluster.leader else { continue }
+            var kill = Fault(.killAgent, at: 0, node: leader, other: leader, length: 0, amount: 0)
+            kill.length = .random(in: 100...2000, using: &site.cluster.random)
+            let isKilled = site.cluster.inject(kill)
+            #expect(isKilled)
         }
         try run(for: .seconds(30)) { _ in false }
         #expect(site.cluster.answering(for: "vip") == [site.holder])
