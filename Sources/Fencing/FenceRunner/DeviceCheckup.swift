@@ -75,7 +75,9 @@ final class DeviceCheckRun {
             node: node,
             device: checkup.device,
             checkup.isUrgent ? .fence : .check,
-            deadline: deadline
+            deadline: deadline,
+            // Another check must not make a good device fail. A fence or a power reading cannot use a late answer.
+            creditsWait: !checkup.isUrgent && !checkup.readsOnly
         ) { self.take($0, of: node, deadline: deadline) }
     }
 

@@ -17,6 +17,8 @@ final class DeviceQueue {
         let node: NodeName?
         let device: FenceDevice
         let deadline: Instant
+        /// When it began to wait, if that time is added to the deadline.
+        let creditedSince: Instant?
         let completion: (FenceAnswer) -> Void
         /// Ends the wait for a turn.
         var timer: EventLoop.Token?
@@ -39,6 +41,7 @@ final class DeviceQueue {
     ///   - device: The device.
     ///   - urgency: Who goes first.
     ///   - deadline: When the answer has to be there; waiting takes from that time.
+    ///   - creditsWait: Whether the deadline moves by the time that the request has waited, once it is its turn.
     ///   - completion: Gets the answer, once, and never before this returns.
     /// - Returns: Takes the action's purpose away: an "off" that was not sent is not sent any more, one that was sent is
     ///   still verified, and a reading ends.
@@ -49,6 +52,7 @@ final class DeviceQueue {
         device: FenceDevice,
         _ urgency: DeviceTurns.Urgency,
         deadline: Instant,
+        creditsWait: Bool = false,
         completion: @escaping (FenceAnswer) -> Void
     ) -> Cancel {
         count += 1
@@ -58,6 +62,7 @@ final class DeviceQueue {
             node: node,
             device: device,
             deadline: deadline,
+            creditedSince: creditsWait ? Clock.monotonic() : nil,
             completion: completion
         )
         question.timer = loop.schedule(at: deadline) { self.giveUp(number) }
@@ -101,7 +106,7 @@ final class DeviceQueue {
             question.action,
             node: question.node,
             device: question.device,
-            deadline: question.deadline
+            deadline: question.deadline + (question.creditedSince.map { Clock.monotonic() - $0 } ?? .zero)
         ) { self.finish(number, $0) }
         questions[number]?.withdrawal = withdrawal
     }

@@ -147,6 +147,18 @@ struct ScriptedAgentTests {
     }
 
     @Test
+    func `The wait behind another check does not shorten a check's timeout`() async throws {
+        var (first, second) = (ScriptedAgent.device(scratch, fault: "hang"), ScriptedAgent.device(scratch, fault: "hang"))
+        (first.monitorTimeout, second.monitorTimeout) = (4000, 10_000)
+        async let ahead = stand.check(first)
+        #expect(try await eventually { !scratch.read("monitors").isEmpty })
+        guard case .failure(let failure) = await stand.check(second) else { return #expect(Bool(false)) }
+        let granted = try #require(failure.reason.firstMatch(of: /no answer within (\d+) ms/).flatMap { Int($0.1) })
+        #expect(granted > 9000)
+        _ = await ahead
+    }
+
+    @Test
     func `A device that does not know a node's outlet is found out by a check`() async throws {
         var device = ScriptedAgent.device(scratch, fault: "noplug")
         device.targets["n2"] = "plug-22"

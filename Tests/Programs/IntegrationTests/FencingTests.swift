@@ -70,8 +70,7 @@ extension IntegrationTests {
             let cluster = try TestCluster.current()
             try deleteDevices(cluster)
             let address = agent == "fence_ipmilan" ? { "\($0)-bmc" } : TestCluster.controllerAddress
-            // The check queues behind the first periodic one, and a busy host takes seconds to start each Python agent.
-            try cluster.createIPMIDevices(agent: agent, options: "pcmk_monitor_timeout=60s", addressOf: address)
+            try cluster.createIPMIDevices(agent: agent, addressOf: address)
             let checks = try cluster.haven("ctl1", "stonith", "check")
             #expect(checks.contains("ipmi-ctl2: ok in") && checks.contains("ctl2 is on"), "\(checks)")
             let leader = try #require(cluster.status("ctl1")?.quorum.leader)

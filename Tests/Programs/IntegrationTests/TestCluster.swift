@@ -142,7 +142,6 @@ struct TestCluster: Sendable {
     /// One fence device for each of the first three hosts.
     func createIPMIDevices(
         agent: String = "fence_haven_ipmi",
-        options: String = "",
         passwordOf file: (String) -> String = { $0 },
         addressOf controller: (String) -> String = controllerAddress,
         on host: String = "ctl1"
@@ -151,7 +150,7 @@ struct TestCluster: Sendable {
             let access = "ip=\(controller(node)) username=haven password=@/etc/haven-lab/\(file(node)).password"
             try shell(
                 host,
-                "haven stonith create ipmi-\(node) \(agent) \(access) lanplus=1 cipher=3 pcmk_host_list=\(node) \(options)"
+                "haven stonith create ipmi-\(node) \(agent) \(access) lanplus=1 cipher=3 pcmk_host_list=\(node)"
             )
         }
     }
