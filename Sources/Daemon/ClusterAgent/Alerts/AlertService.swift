@@ -71,7 +71,7 @@ final class AlertService {
     }
 
     /// Passes on changes of the configuration and the membership; what the mailbox refuses is posted by the next call.
-    func follow(_ core: NodeCore) {
+    func follow(_ core: inout NodeCore) {
         defer { if !waitingTests.isEmpty { beginTests() } }
         guard version == nil || hasAlerts || core.state.configuration.alerts != nil else { return }
         if level != core.state.protocolLevel, worker.post(.level(core.state.protocolLevel)) {

@@ -42,7 +42,7 @@ final class NodeCheckService: Sendable {
     var states: [String: NodeCheckState] { results.withLock { $0 } }
 
     /// Passes on the configuration and the states of resources, unless the log is being replayed.
-    func follow(_ core: NodeCore, now: Instant) {
+    func follow(_ core: inout NodeCore, now: Instant) {
         guard !core.consensus.hasUnappliedEntries else { return }
         guard posted.withLock({ $0.version != nil }) || (core.hasReplayedLog && !core.awaitsLogReplay) else { return }
         follow(core.state.configuration, version: core.state.version) { core.notifyState(of: $0, now: now) }

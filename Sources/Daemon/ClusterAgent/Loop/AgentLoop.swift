@@ -165,7 +165,8 @@ final class AgentLoop {
         if history.advance(toPlan: core.plansMade, term: core.consensus.term, effects: effects) {
             history.recordPlan(of: core)
         }
-        timeline.observe(effects, core: core)
+        // Calls in every pass take the core `inout`: passing a property of a class by value copies it, here 9 KB.
+        timeline.observe(effects, core: &core)
         execute(effects)
     }
 
@@ -375,14 +376,14 @@ final class AgentLoop {
         if let deadline = sticks.nextDeadline, deadline <= now { sticks.send(core: core) }
         advanceDrains()
         advanceAttributes(now: now)
-        nodeChecks.follow(core, now: now)
+        nodeChecks.follow(&core, now: now)
         sampleHealth(now: now)
-        timeline.tick(core, isLeaving: shutdown.isLeaving, now: now)
+        timeline.tick(&core, isLeaving: shutdown.isLeaving, now: now)
         advanceLeaderRequests()
         if !barriers.isIdle { barriers.advance(core: core, now: now) }
         if !peerRequests.isIdle { peerRequests.advance(core: core, now: now) }
         sampleForFeed(now: Clock.monotonic())
-        alerts.follow(core)
+        alerts.follow(&core)
         let mayExit: Bool = shutdown.advance(supervisorHasEnded: proxy.hasEnded, now: now)
         if mayExit, peerRequests.isIdle, exit == nil { exit = .left }
     }

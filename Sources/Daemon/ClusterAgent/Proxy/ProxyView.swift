@@ -46,7 +46,9 @@ struct ProxyView: Equatable, Sendable {
             var silent: [String: NodeCondition] = [:]
             var due: [String: Int64] = [:]
             var starts: [String: Epoch] = [:]
-            for server in listener.servers where !areAllWell || server.resource != nil {
+            // The loop copies each server, even one that it skips.
+            let servers: [Server] = areAllWell && !haveServices ? [] : listener.servers
+            for server in servers where !areAllWell || server.resource != nil {
                 let node = server.clusterNode(in: core.state)?.id
                 var condition = node.flatMap { conditions[$0] } ?? .available
                 if condition == .standby, server.ignoresStandby(in: listener, core.state) { condition = .available }

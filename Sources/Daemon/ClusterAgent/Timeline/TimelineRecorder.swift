@@ -52,7 +52,7 @@ final class TimelineRecorder {
     }
 
     /// Takes the effects of one input before they are executed.
-    func observe(_ effects: [NodeEffect], core: NodeCore) {
+    func observe(_ effects: [NodeEffect], core: inout NodeCore) {
         if let sequence: UInt64 = core.reports[core.id]?.sequence, sequence != reportSequence {
             reportSequence = sequence
             if let report: NodeReport = core.reports[core.id] { record(.report(report), core: core) }
@@ -106,7 +106,7 @@ final class TimelineRecorder {
     }
 
     /// Call it in every iteration of the loop; it needs no deadline of its own.
-    func tick(_ core: NodeCore, isLeaving: Bool, now: Instant) {
+    func tick(_ core: inout NodeCore, isLeaving: Bool, now: Instant) {
         reportMembers(core, now: now)
         let grace: Duration = core.consensus.isQuorate ? .zero : Self.toleratedQuorumLoss(core)
         if !isLeaving, let change = quorum.update(isQuorate: core.consensus.isQuorate, grace: grace, now: now) {
