@@ -68,9 +68,11 @@ struct AlertLedger: Sendable {
     /// The oldest changes after a revision that fit into one message, and the revision that they reach.
     func changes(after known: UInt64, now: Instant) -> (entries: [AlertMessage.Entry], through: UInt64) {
         var (entries, size): ([AlertMessage.Entry], Int) = ([], 0)
-        let changed: [(key: String, value: Record)] = records.filter { $0.value.revision > known }
-            .sorted { $0.value.revision < $1.value.revision }
-        for (id, record) in changed {
+        // Sorts positions, not records: a message takes only a few, and a peer that lags must not slow this down.
+        let changed: [(revision: UInt64, index: [String: Record].Index)] = records.indices
+            .map { (records.values[$0].revision, $0) }.filter { $0.0 > known }.sorted { $0.0 < $1.0 }
+        for (_, index) in changed {
+            let (id, record): (String, Record) = records[index]
             let entry: AlertMessage.Entry = AlertMessage.Entry(
                 id: id,
                 age: (now - record.occurred).milliseconds,
