@@ -65,16 +65,17 @@ public struct AlertCore: Sendable {
     public private(set) var lanes: [AlertLane] = []
     private let id: NodeID
     private var selector: AlertSelector = AlertSelector()
-    private var ledger: AlertLedger = AlertLedger()
+    private var ledger: AlertLedger
     private var replicator: AlertReplicator
     private var problems: [AlertNotification] = []
     private var membership: Membership = Membership(leader: nil, peers: [:])
     /// When this partition stops waiting for a leader; nil with a leader, and once it has stopped.
     private var leaderlessAt: Instant?
 
-    /// Makes the core of an agent that has just started.
-    public init(id: NodeID, incarnation: Incarnation, now: Instant) {
+    /// Makes the core of an agent that has just started, which holds at most `capacity` alerts.
+    public init(id: NodeID, incarnation: Incarnation, capacity: Int = AlertLimits.records, now: Instant) {
         self.id = id
+        ledger = AlertLedger(capacity: capacity)
         replicator = AlertReplicator(id: id, incarnation: incarnation)
         leaderlessAt = now + AlertLimits.leaderlessWait
     }
@@ -227,7 +228,7 @@ public struct AlertCore: Sendable {
                 (lane.current, lane.failures, lane.retryAt) = (queues[key]?.head, 0, nil)
             }
             guard lane.retryAt ?? now <= now,
-                let notification: AlertNotification = lane.current.flatMap({ ledger.records[$0]?.notification })
+                let notification: AlertNotification = lane.current.flatMap({ ledger.notifications[$0] })
             else { continue }
             (lane.isRunning, lane.retryAt) = (true, nil)
             effects.append(.deliver(notification, lane.route))

@@ -51,7 +51,8 @@ struct AlertReplicator: Sendable {
 
     mutating func receive(_ message: AlertMessage, from peer: NodeID, into ledger: inout AlertLedger, now: Instant) {
         guard var link: Link = accept(message.incarnation, of: peer) else { return }
-        for entry in message.entries { ledger.merge(entry, now: now) }
+        let source: AlertLedger.Source = AlertLedger.Source(node: peer, incarnation: link.incarnation)
+        for entry in message.entries { ledger.merge(entry, from: source, now: now) }
         let isForUs: Bool = message.receiverIncarnation == incarnation
         // After a gap, the unchanged `received` in the reply makes the peer go back.
         if message.after <= link.received {
@@ -83,9 +84,10 @@ struct AlertReplicator: Sendable {
             guard var link: Link = links[peer], let time: Instant = due(peer, link, revision: ledger.revision),
                 time <= now
             else { continue }
+            let target: AlertLedger.Source = AlertLedger.Source(node: peer, incarnation: link.incarnation)
             let (entries, through): ([AlertMessage.Entry], UInt64) =
                 isPartner(peer) || link.answering != nil
-                ? ledger.changes(after: link.acknowledged, now: now) : ([], link.acknowledged)
+                ? ledger.changes(after: link.acknowledged, for: target, now: now) : ([], link.acknowledged)
             let message: AlertMessage = AlertMessage(
                 incarnation: incarnation,
                 after: link.acknowledged,

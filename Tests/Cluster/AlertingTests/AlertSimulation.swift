@@ -21,11 +21,13 @@ struct AlertSimulation {
     var failing: Set<String> = []
     var random: SeededGenerator
     private let configuration: ClusterConfiguration
+    private let capacity: Int
     private var incarnations: [Incarnation]
     private var isolated: Int?
     private var queue: [(time: Instant, node: Int, incarnation: Incarnation, input: AlertCore.Input)] = []
 
-    init(nodes: Int, alerts: [Alert], seed: UInt64) {
+    init(nodes: Int, alerts: [Alert], capacity: Int = AlertLimits.records, seed: UInt64) {
+        self.capacity = capacity
         random = SeededGenerator(seed: seed)
         configuration = cluster(alerts)
         cores = Array(repeating: nil, count: nodes)
@@ -38,7 +40,7 @@ struct AlertSimulation {
 
     mutating func start(_ node: Int) {
         incarnations[node] += 1
-        cores[node] = AlertCore(id: id(node), incarnation: incarnations[node], now: now)
+        cores[node] = AlertCore(id: id(node), incarnation: incarnations[node], capacity: capacity, now: now)
         feed(node, .configuration(configuration, since: now))
         announce()
     }

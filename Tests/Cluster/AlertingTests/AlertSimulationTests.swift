@@ -68,6 +68,26 @@ struct AlertSimulationTests {
         }
     }
 
+    @Test(arguments: [1, 20], [false, true])
+    func `Full ledgers come to rest after a partition and a leader change`(burst: Int, isFailing: Bool) {
+        for seed in UInt64(1)...3 {
+            var cluster = AlertSimulation(nodes: 3, alerts: [Self.alerts[0]], capacity: 60, seed: seed)
+            cluster.failing = isFailing ? ["a"] : []
+            for number in 0..<100 {
+                cluster.raise(event("e\(number)"), on: [number % 2])
+                if number == 70 { cluster.isolate(2) }
+                if (number + 1).isMultiple(of: burst) { cluster.run(for: .milliseconds(250 * burst)) }
+            }
+            cluster.isolate(nil)
+            cluster.elect(1)
+            cluster.run(for: .seconds(30))
+            let messages = cluster.messages
+            cluster.run(for: .seconds(2))
+            #expect(cluster.messages == messages, "seed \(seed)")
+            #expect(Set(cluster.deliveries.map(\.id)).count == (isFailing ? 0 : 100), "seed \(seed)")
+        }
+    }
+
     @Test
     func `A node without quorum reports that at once, and its other events after a while`() {
         var cluster = AlertSimulation(nodes: 3, alerts: [agent("a")], seed: 1)
