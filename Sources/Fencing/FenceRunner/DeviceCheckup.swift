@@ -69,22 +69,21 @@ final class DeviceCheckRun {
     /// Asks the next question; the queue keeps this alive until it is answered.
     func next() {
         guard let (action, node) = questions.popFirst() else { return finish() }
-        let deadline: Instant = Clock.monotonic() + checkup.timeout
         queue.ask(
             action,
             node: node,
             device: checkup.device,
             checkup.isUrgent ? .fence : .check,
-            deadline: deadline,
+            deadline: Clock.monotonic() + checkup.timeout,
             // Another check must not make a good device fail. A fence or a power reading cannot use a late answer.
-            creditsWait: !checkup.isUrgent && !checkup.readsOnly
-        ) { self.take($0, of: node, deadline: deadline) }
+            timeout: checkup.isUrgent || checkup.readsOnly ? nil : checkup.timeout
+        ) { self.take($0, of: node) }
     }
 
-    /// Reads the system UUID in the time that the status has left, unless a fence is waiting.
-    private func identify(_ node: NodeName, deadline: Instant) {
+    /// Reads the system UUID, unless a fence is waiting.
+    private func identify(_ node: NodeName) {
         if checkup.isUrgent || checkup.readsOnly { return next() }
-        let time: Duration = deadline - Clock.monotonic()
+        let time: Duration = checkup.timeout
         if identities.refresh(checkup.device, for: node, .check, within: time, completion: next) == nil { next() }
     }
 
@@ -99,7 +98,7 @@ final class DeviceCheckRun {
         completion(.success(report))
     }
 
-    private func take(_ answer: FenceAnswer, of node: NodeName?, deadline: Instant) {
+    private func take(_ answer: FenceAnswer, of node: NodeName?) {
         switch (answer, node) {
         case (.done, _):
             isLoggedIn = true
@@ -107,7 +106,7 @@ final class DeviceCheckRun {
         case (.on, let node?), (.off, let node?):
             isLoggedIn = true
             powers[node] = answer == .on ? .on : .off
-            identify(node, deadline: deadline)
+            identify(node)
         case (.failed(let reason), let node?) where isLoggedIn,
             (.hopeless(let reason, .lasting), let node?) where isLoggedIn:
             // The device is in order; it is about this node.

@@ -17,8 +17,7 @@ final class DeviceQueue {
         let node: NodeName?
         let device: FenceDevice
         let deadline: Instant
-        /// When it began to wait, if that time is added to the deadline.
-        let creditedSince: Instant?
+        let timeout: Duration?
         let completion: (FenceAnswer) -> Void
         /// Ends the wait for a turn.
         var timer: EventLoop.Token?
@@ -40,8 +39,8 @@ final class DeviceQueue {
     ///   - node: The node that it is about; nil for the device itself.
     ///   - device: The device.
     ///   - urgency: Who goes first.
-    ///   - deadline: When the answer has to be there; waiting takes from that time.
-    ///   - creditsWait: Whether the deadline moves by the time that the request has waited, once it is its turn.
+    ///   - deadline: When the wait for a turn ends and, without `timeout`, when the answer has to be there.
+    ///   - timeout: How long the answer may take from the turn.
     ///   - completion: Gets the answer, once, and never before this returns.
     /// - Returns: Takes the action's purpose away: an "off" that was not sent is not sent any more, one that was sent is
     ///   still verified, and a reading ends.
@@ -52,7 +51,7 @@ final class DeviceQueue {
         device: FenceDevice,
         _ urgency: DeviceTurns.Urgency,
         deadline: Instant,
-        creditsWait: Bool = false,
+        timeout: Duration? = nil,
         completion: @escaping (FenceAnswer) -> Void
     ) -> Cancel {
         count += 1
@@ -62,7 +61,7 @@ final class DeviceQueue {
             node: node,
             device: device,
             deadline: deadline,
-            creditedSince: creditsWait ? Clock.monotonic() : nil,
+            timeout: timeout,
             completion: completion
         )
         question.timer = loop.schedule(at: deadline) { self.giveUp(number) }
@@ -106,7 +105,7 @@ final class DeviceQueue {
             question.action,
             node: question.node,
             device: question.device,
-            deadline: question.deadline + (question.creditedSince.map { Clock.monotonic() - $0 } ?? .zero)
+            deadline: question.timeout.map { Clock.monotonic() + $0 } ?? question.deadline
         ) { self.finish(number, $0) }
         questions[number]?.withdrawal = withdrawal
     }

@@ -59,7 +59,8 @@ final class HostQueryRun {
         case .ended(let hosts): completion(hosts)
         case .ask(let action, let node):
             let timeout: Duration = device.monitorTimeout?.duration ?? DeviceCheckup.standardTimeout
-            queue.ask(action, node: node, device: device, .check, deadline: Clock.monotonic() + timeout) { answer in
+            let deadline: Instant = Clock.monotonic() + timeout
+            queue.ask(action, node: node, device: device, .check, deadline: deadline, timeout: timeout) { answer in
                 self.perform(self.query.next(after: answer))
             }
         }

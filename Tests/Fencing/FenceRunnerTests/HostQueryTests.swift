@@ -25,7 +25,7 @@ struct HostQueryTests {
           metadata) echo '<resource-agent name="mock"><parameters><parameter name="plug"/></parameters><actions>'
             for name in off status monitor \(actions); do echo "<action name='$name'/>"; done
             echo '</actions></resource-agent>';;
-          list) cat list;;
+          list) [ -e hang ] && echo yes >hanging && exec tail -f /dev/null; cat list;;
           status) grep -qxF -e "$plug" -e '*' plugs;;
         esac
 
@@ -59,6 +59,17 @@ struct HostQueryTests {
     func `A list covers exactly the nodes that it names`(output: String, nodes: [NodeName]) async throws {
         try scratch.write("list", output)
         #expect(await ask("fence_list", known: ["n3"]) == FenceHosts(nodes: nodes))
+    }
+
+    @Test
+    func `The wait behind another request does not shorten the timeout`() async throws {
+        try scratch.write("hang", "")
+        async let ahead = ask("fence_list") { $0.monitorTimeout = 4000 }
+        #expect(try await eventually { !scratch.read("hanging").isEmpty })
+        let failure = try #require(await ask("fence_list") { $0.monitorTimeout = 10_000 }.failure)
+        let granted = try #require(failure.firstMatch(of: /no answer within (\d+) ms/).flatMap { Int($0.1) })
+        #expect(granted > 9000)
+        _ = await ahead
     }
 
     @Test
