@@ -53,6 +53,14 @@ def disabled_dependent(step: Step) -> Iterator[str]:
     removed: set[str] = {
         name for name, pair in _colocations(state).items() if ("disabled", state.members(pair[0])[0]) in state.settings
     }
+    # A group's member depends on the one before it.
+    removed.update(
+        name
+        for name, fact in state.constraints.items()
+        if fact[0] == "location"
+        and ("disabled", fact[1]) in state.settings
+        and fact[1] in state.groups.get(state.group_of(fact[1]) or "", [])[1:]
+    )
     return _rewritten(step, removed, [])
 
 
@@ -85,6 +93,20 @@ def anti_colocation_with_clone(step: Step) -> Iterator[str]:
         if name == fact[3] and fact[2] in ("Started", role)
     ]
     return _rewritten(step, set(chosen), locations)
+
+
+def mandatory_colocation_first(step: Step) -> Iterator[str]:
+    """Offsets, on all nodes alike, an optional anti-colocation of a pair that must run together."""
+    pairs: dict[str, tuple[str, str]] = _colocations(step.after)
+    scores: dict[str, int] = {name: int(step.after.constraints[name][-1]) for name in pairs}
+    together: set[tuple[str, str]] = {pair for name, pair in pairs.items() if scores[name] == INFINITY}
+    offsets: list[tuple[str, str, str]] = [
+        (step.after.clone_of(step.after.constraints[name][1]) or pair[0], node, str(-scores[name]))
+        for name, pair in pairs.items()
+        if -INFINITY < scores[name] < 0 and pair in together
+        for node in NODES
+    ]
+    return _rewritten(step, set(), offsets)
 
 
 def order_after_stopped_clone(step: Step) -> Iterator[str]:

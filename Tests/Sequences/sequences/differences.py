@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Callable
+from dataclasses import replace
 from itertools import pairwise, takewhile
 
 from . import causes
@@ -137,6 +138,16 @@ def _clears_group(step: Step) -> bool:
     )
 
 
+def _clears_members(step: Step) -> bool:
+    """Whether a clear of a group has ended only those bans more that its members had of their own."""
+    words: list[str] = step.command.split()
+    members: list[str] = step.before.groups.get(words[2], [])
+    own: set[Fact] = {
+        ("ban", name, node) for name, node in step.before.bans if name in members and words[3:] in ([], [node])
+    }
+    return words[:2] == ["resource", "clear"] and not step.only_haven and step.only_pcs <= own
+
+
 def _pins_order(step: Step) -> bool:
     """Whether a resource has joined a group with which it has a constraint, which pcs lets name it on both sides."""
     return (
@@ -167,15 +178,19 @@ def _with_dependents(names: set[str], state: State) -> set[str]:
     return names
 
 
-def _restarts_for_clone(step: Step) -> bool:
-    """Whether only the actions differ of resources that have entered or left a clone, and of what depends on them."""
+def _restarted_for_clone(step: Step) -> set[str]:
+    """The resources that have entered or left a clone, and what depends on them."""
     state: State = step.after
     changed: set[str] = {
         name
         for name in state.primitives
         if name in step.before.primitives and bool(step.before.clone_of(name)) != bool(state.clone_of(name))
     }
-    return {name for _, name, _ in step.pcs_actions ^ step.haven_actions} <= _with_dependents(changed, state)
+    return _with_dependents(changed, state)
+
+
+def _restarts_for_clone(step: Step) -> bool:
+    return {name for _, name, _ in step.pcs_actions ^ step.haven_actions} <= _restarted_for_clone(step)
 
 
 def _restarts_after_promotion(step: Step) -> bool:
@@ -199,6 +214,16 @@ def _shuffles_instances(step: Step) -> bool:
         state.clone_of(name) in located - {None} and (name, node) in running
         for _, name, node in step.pcs_actions - step.haven_actions
     )
+
+
+def _shuffles_beside_new_clone(step: Step) -> bool:
+    """Pacemaker shuffles again in every transition, so also in one in which Haven restarts another resource."""
+    restarted: set[str] = _restarted_for_clone(step)
+    pcs, haven = (
+        frozenset(action for action in actions if action[1] not in restarted)
+        for actions in (step.pcs_actions, step.haven_actions)
+    )
+    return _shuffles_instances(replace(step, pcs_actions=pcs, haven_actions=haven))
 
 
 def _clears_clone(step: Step) -> bool:
@@ -239,6 +264,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "group's constraint after a member's": _merges_with_group,
         "group's location after a member's": _replaces_location_of_member,
         "clear of a clone": _clears_clone,
+        "clear of a group": _clears_members,
         "constraint with its own group": _pins_order,
     },
     "placement": {
@@ -248,6 +274,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
         "disabled dependent": explains(causes.disabled_dependent),
         "disabled member": explains(causes.disabled_member),
         "anti-colocation with a clone": explains(causes.anti_colocation_with_clone),
+        "mandatory colocation first": explains(causes.mandatory_colocation_first),
         "interleave ignored": explains(causes.interleave_ignored),
         "order after a stopped clone": explains(causes.order_after_stopped_clone),
         "leaving a clone": _leaves_clone,
@@ -259,6 +286,7 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
     "actions": {
         "entering or leaving a clone": _restarts_for_clone,
         "shuffled instances": _shuffles_instances,
+        "entering or leaving a clone, and shuffled instances": _shuffles_beside_new_clone,
         "promoted role moves": _restarts_after_promotion,
         "colocation implies an order": explains(causes.colocation_implies_order),
     },
@@ -268,14 +296,16 @@ KNOWN: dict[str, dict[str, Callable[[Step], bool]]] = {
 # Haven keeps a setting, as its releases did. The command must print how to remove it.
 KEEPS_SETTING: set[str] = {"dissolved group", "unclone", "location on a banned node"}
 REMEDIES: tuple[str, ...] = ("haven constraint delete", "haven resource clear", "haven resource enable")
-# Haven runs more: scripts for its releases expect that, or Pacemaker stops an instance without need.
+# Haven runs more: scripts for its releases expect that, or Pacemaker stops something without need.
 STARTS_MORE: set[str] = {
     "enabled member",
     "value of all members",
     "clear by the first member",
     "group's location after a member's",
     "clear of a clone",
+    "clear of a group",
     "shuffled instances",
+    "mandatory colocation first",
 }
 # Pacemaker runs a resource against a mandatory constraint, so only here may Haven stop what Pacemaker leaves running.
 KEEPS_CONSTRAINT: set[str] = {
