@@ -106,14 +106,7 @@ private struct TranslatedStream {
         let crumbs: [UInt8] = Array(values("cookie").filter { !$0.isEmpty }.joined(separator: "; ".utf8))
         let cookies: [[UInt8]] = crumbs.isEmpty ? [] : [PlainHead.trimmed(crumbs[...])]
         try BrokenPromise.unless(plain.values("cookie") == cookies, "other cookies: \(text(written))")
-        let defaultPorts: [String] = [":", values(":scheme").first?.count == 5 ? ":443" : ":80"]
-        let hosts: Set<String> = Set(
-            (values(":authority") + values("host") + plain.values("host")).map {
-                let host: String = text(PlainHead.trimmed($0[...])).lowercased()
-                return String(host.dropLast(defaultPorts.first(where: host.hasSuffix)?.count ?? 0))
-            }
-        )
-        try BrokenPromise.unless(hosts.count <= 1, "two hosts: \(text(written))")
+        try checkHost(written, plain)
         var head: RequestHead = RequestHead()
         guard try isAccepted(head.read(written.span), written) else { return }
         try checkFraming(head.framing, length: head.framing == .length ? head.contentLength : -1, written)
@@ -128,6 +121,20 @@ private struct TranslatedStream {
             } == true
         try BrokenPromise.unless(isSame && Self.haveSameFields(lines, plain.lines), "changed: \(text(written))")
         outbound = reader
+    }
+
+    /// All given hosts are the same apart from the default port, and that host is written.
+    private func checkHost(_ written: [UInt8], _ plain: PlainHead) throws(BrokenPromise) {
+        func lowercased(_ host: [UInt8]) -> [UInt8] {
+            PlainHead.trimmed(host[...]).map { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) ? $0 | 0x20 : $0 }
+        }
+        let ports: [[UInt8]] = [":", values(":scheme").first?.count == 5 ? ":443" : ":80"].map { Array($0.utf8) }
+        let given: [[UInt8]] = (values(":authority") + values("host")).map(lowercased)
+        let names: [[UInt8]] = given.map { host in
+            host.dropLast(ports.first { host.suffix($0.count).elementsEqual($0) }?.count ?? 0)
+        }
+        let isGiven: Bool = plain.values("host").map(lowercased).allSatisfy((given + names).contains)
+        try BrokenPromise.unless(Set(names).count <= 1 && isGiven, "two hosts: \(text(written))")
     }
 
     private mutating func checkResponse(_ written: [UInt8], _ plain: PlainHead) throws(BrokenPromise) {
