@@ -74,9 +74,9 @@ final class DeviceCheckRun {
             node: node,
             device: checkup.device,
             checkup.isUrgent ? .fence : .check,
-            deadline: Clock.monotonic() + checkup.timeout,
-            // Another check must not make a good device fail. A fence or a power reading cannot use a late answer.
-            timeout: checkup.isUrgent || checkup.readsOnly ? nil : checkup.timeout
+            // A fence or a power reading cannot use a late answer.
+            within: checkup.isUrgent || checkup.readsOnly
+                ? .deadline(Clock.monotonic() + checkup.timeout) : .timeout(checkup.timeout)
         ) { self.take($0, of: node) }
     }
 

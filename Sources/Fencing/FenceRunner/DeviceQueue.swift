@@ -12,12 +12,27 @@ final class DeviceQueue {
     private var questions: [UInt64: Question] = [:]
     private var count: UInt64 = 0
 
+    /// How long a request may take.
+    enum TimeLimit {
+        /// A later answer is useless, so the wait for a turn counts.
+        case deadline(Instant)
+        /// Limits the wait for a turn and the answer separately, so that a busy queue does not fail a good device.
+        case timeout(Duration)
+
+        /// When a wait that begins now ends.
+        var end: Instant {
+            switch self {
+            case .deadline(let deadline): deadline
+            case .timeout(let timeout): Clock.monotonic() + timeout
+            }
+        }
+    }
+
     private struct Question {
         let action: FenceAction
         let node: NodeName?
         let device: FenceDevice
-        let deadline: Instant
-        let timeout: Duration?
+        let time: TimeLimit
         let completion: (FenceAnswer) -> Void
         /// Ends the wait for a turn.
         var timer: EventLoop.Token?
@@ -39,8 +54,7 @@ final class DeviceQueue {
     ///   - node: The node that it is about; nil for the device itself.
     ///   - device: The device.
     ///   - urgency: Who goes first.
-    ///   - deadline: When the wait for a turn ends and, without `timeout`, when the answer has to be there.
-    ///   - timeout: How long the answer may take from the turn.
+    ///   - time: How long it may take.
     ///   - completion: Gets the answer, once, and never before this returns.
     /// - Returns: Takes the action's purpose away: an "off" that was not sent is not sent any more, one that was sent is
     ///   still verified, and a reading ends.
@@ -50,21 +64,13 @@ final class DeviceQueue {
         node: NodeName?,
         device: FenceDevice,
         _ urgency: DeviceTurns.Urgency,
-        deadline: Instant,
-        timeout: Duration? = nil,
+        within time: TimeLimit,
         completion: @escaping (FenceAnswer) -> Void
     ) -> Cancel {
         count += 1
         let number = count
-        var question = Question(
-            action: action,
-            node: node,
-            device: device,
-            deadline: deadline,
-            timeout: timeout,
-            completion: completion
-        )
-        question.timer = loop.schedule(at: deadline) { self.giveUp(number) }
+        var question = Question(action: action, node: node, device: device, time: time, completion: completion)
+        question.timer = loop.schedule(at: time.end) { self.giveUp(number) }
         questions[number] = question
         let limit = device.actionLimit ?? 1
         var effects: [DeviceTurns.Effect] = []
@@ -105,7 +111,7 @@ final class DeviceQueue {
             question.action,
             node: question.node,
             device: question.device,
-            deadline: question.timeout.map { Clock.monotonic() + $0 } ?? question.deadline
+            deadline: question.time.end
         ) { self.finish(number, $0) }
         questions[number]?.withdrawal = withdrawal
     }

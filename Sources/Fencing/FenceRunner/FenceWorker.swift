@@ -125,10 +125,11 @@ final class FenceWorker {
             let device: FenceDevice = execution.devices[index]
             let urgency: DeviceTurns.Urgency = action == .on ? .powerOn : .fence
             let answered: (FenceAnswer) -> Void = { [weak self] in self?.advance(order.id, .answered($0)) }
+            let time: DeviceQueue.TimeLimit = .deadline(deadline)
             let cancel: Cancel =
                 action == .off
                 ? identityGuard.powerOff(order.node, by: device, deadline: deadline, completion: answered)
-                : queue.ask(action, node: order.node, device: device, urgency, deadline: deadline, completion: answered)
+                : queue.ask(action, node: order.node, device: device, urgency, within: time, completion: answered)
             orders[order.id]?.request = (action, cancel)
         case .verified(let level):
             let took = Clock.monotonic() - execution.began

@@ -1,6 +1,5 @@
 public import ClusterModel
 internal import FenceProtocol
-internal import LinuxIO
 internal import OCF
 public import Primitives
 
@@ -59,8 +58,7 @@ final class HostQueryRun {
         case .ended(let hosts): completion(hosts)
         case .ask(let action, let node):
             let timeout: Duration = device.monitorTimeout?.duration ?? DeviceCheckup.standardTimeout
-            let deadline: Instant = Clock.monotonic() + timeout
-            queue.ask(action, node: node, device: device, .check, deadline: deadline, timeout: timeout) { answer in
+            queue.ask(action, node: node, device: device, .check, within: .timeout(timeout)) { answer in
                 self.perform(self.query.next(after: answer))
             }
         }

@@ -53,8 +53,10 @@ final class IdentityGuard {
         guard identities.canJudge(node), let probe: FenceDevice = Self.probe(for: device),
             known(device)?.isRefused != true
         else { return nil }
-        let deadline: Instant = Clock.monotonic() + min(time, Self.timeout)
-        return queue.ask(.identify, node: node, device: probe, urgency, deadline: deadline) { [self] answer in
+        let timeout: Duration = min(time, Self.timeout)
+        let limit: DeviceQueue.TimeLimit =
+            urgency == .check ? .timeout(timeout) : .deadline(Clock.monotonic() + timeout)
+        return queue.ask(.identify, node: node, device: probe, urgency, within: limit) { [self] answer in
             var entry: Readings = known(device) ?? Readings(probe: probe)
             if case .listed(let output) = answer {
                 let lines: [Substring] = String(decoding: output, as: UTF8.self).split(separator: "\n")
@@ -76,7 +78,7 @@ final class IdentityGuard {
         completion: @escaping (FenceAnswer) -> Void
     ) -> Cancel {
         let send: () -> Cancel = { [queue] in
-            queue.ask(.off, node: node, device: device, .fence, deadline: deadline, completion: completion)
+            queue.ask(.off, node: node, device: device, .fence, within: .deadline(deadline), completion: completion)
         }
         if known(device)?.uuids[node] != nil, objection(to: device, for: node) == nil { return send() }
         var isCancelled: Bool = false

@@ -54,6 +54,27 @@ struct IdentityGuardTests {
     }
 
     @Test
+    func `The wait behind another check does not shorten the reading of the UUID`() async throws {
+        let scratch: TemporaryDirectory = try TemporaryDirectory()
+        try ScriptedAgent.install(in: scratch)
+        let stand: Stand = try Stand(searchPath: [scratch.path])
+        stand.runner.expect(NodeIdentities(["n1": Self.uuid, "n2": ""]))
+        // Get System GUID is answered after 7 s of retries; the other check takes 10 of the reading's 15.
+        let bmc: SimulatedBMC = SimulatedBMC(faults: [.drops(.command(0x37), 7)])
+        let server: SimulatedBMCServer = try SimulatedBMCServer(bmc, at: #require(IPAddress("127.0.0.1")))
+        var good: FenceDevice = try device("fence_haven_ipmi", port: server.endpoint?.port)
+        good.parameters["login_timeout"] = "20"
+        let hanging: FenceDevice = ScriptedAgent.device(scratch, name: good.name, fault: "hang")
+        // The second check gets its turn between the first one's power reading and its UUID reading.
+        let report: Result<DeviceReport, FenceFailure> = await withCheckedContinuation { continuation in
+            stand.runner.check(DeviceCheckup(good, nodes: ["n1"])) { continuation.resume(returning: $0) }
+            stand.runner.check(DeviceCheckup(hanging, nodes: [], timeout: .seconds(10))) { _ in }
+        }
+        #expect(try report.get().identified == ["n1"])
+        withExtendedLifetime((server, stand, scratch)) {}
+    }
+
+    @Test
     func `A BMC without a GUID is used`() async throws {
         var bmc: SimulatedBMC = SimulatedBMC(faults: [])
         bmc.guid = Array(repeating: 0, count: 16)
