@@ -241,7 +241,8 @@ public struct AlertCore: Sendable {
     private mutating func discardUnconfigured(_ routes: Set<AlertRoute.Key>) {
         guard !routes.isEmpty else { return }
         let isLeader: Bool = membership.leader == id && replicator.maySend
-        for (id, record) in ledger.records.sorted(by: { $0.key < $1.key }) where record.isOwn || isLeader {
+        for id in ledger.notifications.keys.sorted() {
+            guard let record: AlertLedger.Record = ledger.records[id], record.isOwn || isLeader else { continue }
             for route in record.waiting.intersection(routes) { ledger.finish(id, for: route) }
         }
     }

@@ -85,6 +85,29 @@ struct AlertSimulationTests {
             cluster.run(for: .seconds(2))
             #expect(cluster.messages == messages, "seed \(seed)")
             #expect(Set(cluster.deliveries.map(\.id)).count == (isFailing ? 0 : 100), "seed \(seed)")
+            // Only the isolated node cannot know what was delivered.
+            let delivered = cluster.deliveries.filter { $0.node != 2 }.map(\.id)
+            #expect(Set(delivered).count == delivered.count, "seed \(seed)")
+        }
+    }
+
+    @Test(arguments: [1, 20])
+    func `Full ledgers of two nodes come to rest after a restart, and each alert is delivered once`(burst: Int) {
+        for seed in UInt64(1)...3 {
+            var cluster = AlertSimulation(nodes: 2, alerts: [Self.alerts[0]], capacity: 60, seed: seed)
+            for number in 0..<100 {
+                if number == 80 { cluster.crash(1) }
+                cluster.raise(event("e\(number)"), on: [number < 60 ? number % 2 : 0])
+                if (number + 1).isMultiple(of: burst) { cluster.run(for: .milliseconds(250 * burst)) }
+            }
+            cluster.start(1)
+            cluster.run(for: .seconds(30))
+            cluster.elect(1)
+            cluster.run(for: .seconds(30))
+            let messages = cluster.messages
+            cluster.run(for: .seconds(2))
+            #expect(cluster.messages == messages, "seed \(seed)")
+            #expect(cluster.deliveries.map(\.id).sorted() == (0..<100).map { "e\($0)" }.sorted(), "seed \(seed)")
         }
     }
 
