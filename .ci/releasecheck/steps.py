@@ -28,7 +28,9 @@ def all_steps() -> list[Step]:
     return [
         *plain("incremental-build", "model", "test-long", "chaos", "asan", "tsan"),
         Step("fuzz", [["fuzz", f"PARSER={parser}"] for parser in parsers]),
-        *plain("simulate", "planted-bugs", "partitions", "oracle", "upgrade-test", "promises", "package"),
+        *plain("simulate", "planted-bugs", "partitions", "oracle"),
+        Step("upgrade-test", [["upgrade-test", "CONFIGURATION=release"]]),
+        *plain("promises", "package"),
         Step("lab", [["lab", "CONFIGURATION=release"]]),
         Step("lab-fast", [["lab", "CONFIGURATION=release", "PROFILE=fast"]]),
         *plain("rpm-test", "vm-lab", is_lab=True),
